@@ -1,5 +1,6 @@
 import { FeatureLevelLoop } from './cluster/features/level-loop.js';
 import { DatasetRecorder } from './data/volumes/dataset-recorder.js';
+import { FolderTracker } from './data/volumes/folder-tracker.js';
 import { VolumeTracker } from './data/volumes/tracker.js';
 import { Allocator } from './routes/allocator/allocator.js';
 import { UpgradeGateLoop } from './services/app-upgrades/gate-loop.js';
@@ -43,6 +44,7 @@ export const createCoreLoops = (options: CoreLoopOptions): LeaderLoop[] => [
   new RunReconciler(options),
   new TaskReaper(options),
   new VolumeTracker(options),
+  new FolderTracker(options),
   new DatasetRecorder(options),
   new Scheduler(options),
   new RebalanceOnJoin(options),

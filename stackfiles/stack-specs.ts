@@ -38,8 +38,6 @@ export interface StackSpecs {
   inactiveServices?: string[];
   /** As in `ProjectSource`. */
   ambiguousEnvFiles?: ReadonlyMap<string, ReadonlySet<string>>;
-  /** The absolute sources of the bind mounts that the files name by a relative path. */
-  projectPaths?: string[];
   /** The settings for which a variable or an env file was missing. */
   gaps?: VariableGap[];
   /** The names of the services that run once, such as migrations, for which the files set no restart policy. */

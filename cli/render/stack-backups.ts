@@ -6,7 +6,7 @@
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { formatDockerBytes, formatHumanDuration } from '../../lib/human.js';
-import { isPartialSet } from '../../model/stack/partial-set.js';
+import { listMissingNames, isPartialSet } from '../../model/stack/partial-set.js';
 import { truncateToSecond } from '../../model/volume/spans.js';
 import type { RestoreStackResponse } from '../../proto/gen/swarm/v1/RestoreStackResponse.js';
 import type { BackupSet } from '../../proto/types.js';
@@ -34,7 +34,7 @@ export function renderBackupSets(
     {
       key: 'Missing',
       header: 'MISSING',
-      value: ({ missing_volumes }) => missing_volumes.map(({ id }) => id).join(','),
+      value: (set) => listMissingNames(set).join(','),
       extra: !backupSets.some(isPartialSet),
     },
     {
@@ -55,8 +55,14 @@ export function renderBackupSets(
  */
 const ACTION_SIGNS: Partial<Record<string, string>> = { create: '+', load: '+', replace: '~', remove: '-', keep: '=' };
 
-export function renderRestorePlan({ stack, steps }: RestoreStackResponse, backupSet: BackupSet, now: Millis): string {
-  const subject = stack === backupSet.stack ? `Stack ${stack}` : `Stack ${stack}, as a copy of ${backupSet.stack}`;
+export function renderRestorePlan(
+  { stack, steps }: RestoreStackResponse,
+  backupSet: BackupSet,
+  now: Millis,
+  { isDataOnly = false } = {},
+): string {
+  const relation = isDataOnly ? 'with the data of' : 'as a copy of';
+  const subject = stack === backupSet.stack ? `Stack ${stack}` : `Stack ${stack}, ${relation} ${backupSet.stack}`;
   const revision =
     backupSet.revision > 0 ? `, revision ${backupSet.revision}${backupSet.release && ` (${backupSet.release})`}` : '';
   return joinLines([

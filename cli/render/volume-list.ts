@@ -99,7 +99,7 @@ export function toVolumeRows({
           ...usingTasks.map(({ service_name }) => service_name),
         ]),
       ].sort(compareNaturally),
-      bytes: volumesByNode.get(nodeId)?.bytes.get(volume.Name),
+      bytes: copy?.volume.host_folder ? undefined : volumesByNode.get(nodeId)?.bytes.get(volume.Name),
       copy,
       anonymous,
       isStandby: standbyVolumes.has(volume.Name),
@@ -114,8 +114,10 @@ export function toVolumeRows({
   const recordOnly = copies
     .filter(({ nodeId, name }) => !listedKeys.has(getKey(nodeId, name)))
     .filter(({ nodeId, state, volume }) => (state === 'true' ? volume.has_data : !volumesByNode.has(nodeId)))
-    .map(({ nodeId, name: Name }) => {
-      const absence = volumesByNode.has(nodeId) ? 'missing' : nodes.has(nodeId) ? 'no answer' : 'node removed';
+    .filter(({ volume }) => volume.in_use || !volume.host_folder)
+    .map(({ nodeId, name: Name, volume }) => {
+      const onAnswer = volume.host_folder ? '' : 'missing';
+      const absence = volumesByNode.has(nodeId) ? onAnswer : nodes.has(nodeId) ? 'no answer' : 'node removed';
       return toRow(nodeId, { Name, Driver: 'local', Labels: null }, absence);
     });
   return [...listed, ...recordOnly].sort(
@@ -175,6 +177,7 @@ function listRemarks(row: VolumeRow, now: Millis): string[] {
   return [
     row.absence || (trueCopyPresence === 'present' ? '' : 'missing'),
     operation ? `${operation.kind} under way` : '',
+    ...(row.copy?.volume.host_folder ? ['host folder', row.copy.volume.host_folder.path] : []),
     ...(row.copy?.volume.anonymous ? ['anonymous', row.copy.volume.anonymous.target] : []),
     ...(row.anonymous && !row.copy ? listAnonymousRemarks(row.anonymous, now) : []),
   ];

@@ -9,6 +9,7 @@ import { mergeQuestions, type Question } from '../../model/questions/question.js
 import { fetchForecast, type ChangeForecast } from '../../model/service/forecast.js';
 import { listLocalVolumes } from '../../model/service/local-volumes.js';
 import { formatTaskName } from '../../model/task/name.js';
+import { listMountedFolders } from '../../model/volume/host-folder.js';
 import { fetchChangedImages } from '../../model/warnings/images.js';
 import type { WarningRuleAccess } from '../../model/warnings/proposal.js';
 import { collectWarnings } from '../../model/warnings/rules.js';
@@ -40,7 +41,7 @@ export interface DeployImpact extends PlanImpact {
  */
 export async function predictPlanImpact(
   access: WarningRuleAccess,
-  { plan, services: existing, credentials, projectPaths, sources, settings = [], unstoredVariables }: PlannedDeploy,
+  { plan, services: existing, credentials, stackFiles, sources, settings = [], unstoredVariables }: PlannedDeploy,
   { withNotes = true, ...options }: DeployOptions & { withNotes?: boolean } = {},
 ): Promise<DeployImpact> {
   const serviceOperations = plan.operations.filter((operation) => operation.kind === 'service');
@@ -119,9 +120,11 @@ export async function predictPlanImpact(
     },
     access,
   );
-  const hasVolumes = services.some(({ spec }) => listLocalVolumes(spec.task_template).length > 0);
+  const hasVolumes = services.some(
+    ({ spec: { task_template: task } }) => listLocalVolumes(task).length + listMountedFolders(task).length > 0,
+  );
   const volumeContext = hasVolumes ? await fetchVolumeContext(access) : undefined;
-  const backups = describeBackupCoverage(plan, existing, volumeContext?.volumes ?? [], projectPaths);
+  const backups = describeBackupCoverage(plan, existing, volumeContext?.volumes ?? [], stackFiles);
   const slowChecks = checks ? describeSlowChecks(checks, specs, forecast) : [];
   return {
     services: computeServiceImpacts(forecast),

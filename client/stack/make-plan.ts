@@ -88,8 +88,6 @@ export interface PlannedDeploy {
   credentials: RegistryAuthLookup;
   /** The local files and folders that this machine can upload; one "fileset" for each mounted file or folder. */
   filesets?: readonly LocalFileset[];
-  /** As in `StackSpecs`. Undefined for a rollback. */
-  projectPaths?: readonly string[];
   /** Undefined if the plan was not made from stack files. */
   sources?: DeploySources | undefined;
   stackFiles?: StackFiles | undefined;
@@ -174,7 +172,6 @@ export async function planDeploy(
     history,
     credentials,
     filesets,
-    projectPaths: wanted.projectPaths ?? [],
     sources: sources && (await withFindings(context, { ...planned, sources, earlierBackups: earlierBackups.found })),
     stackFiles,
     settings,

@@ -72,4 +72,9 @@ export const backupSetLimits = {
   upgrade_set_kept_ms: 14 * 24 * 3600_000,
   /** The most such sets of one stack. With daily automatic updates, each would otherwise keep a day's changes. */
   upgrade_sets_max: 5,
+  /**
+   * A first backup, or the first after a restore, begins this long after its cause and not with its schedule. A user may
+   * still correct the deploy, or choose another backup to restore.
+   */
+  first_backup_delay_ms: 10 * 60_000,
 } as const;

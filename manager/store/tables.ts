@@ -6,7 +6,7 @@
 import { listDirectoryKeys, listServiceKeys, listStackKeys } from '../../model/dataset/use.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { listClaimedHosts } from '../../model/route/hosts.js';
-import { listNodeIndependentVolumeNames } from '../../model/volume/names.js';
+import { listRecordNames } from '../../model/volume/host-folder.js';
 import type {
   Dataset,
   HeldRepository,
@@ -74,7 +74,7 @@ export class TaskTable extends ObjectTable<Task> {
     (a, b) => a.slot === b.slot && a.service_id === b.service_id,
   );
   readonly #byVolume = this.addMultiIndex(
-    listNodeIndependentVolumeNames,
+    listRecordNames,
     (a, b) => a.spec === b.spec && a.slot === b.slot && a.anonymous_volumes.length + b.anonymous_volumes.length === 0,
   );
 
@@ -88,7 +88,7 @@ export class TaskTable extends ObjectTable<Task> {
   bySlot(serviceId: string, slot: number): Iterable<Task> {
     return this.#bySlot.get(`${serviceId}/${slot}`);
   }
-  /** Returns the tasks that mount a local volume of this name (model/volume/names.ts). */
+  /** Returns the tasks that mount the local volume or the host folder whose records have this name. */
   byVolume(name: string): Iterable<Task> {
     return this.#byVolume.get(name);
   }

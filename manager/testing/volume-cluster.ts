@@ -9,6 +9,7 @@ import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeNode, makeService, makeServiceSpec, makeTask } from '../../proto/objects.js';
 import type { OnLoss, ServiceSpec, Task, TaskState, VolumeOperation } from '../../proto/types.js';
 import type { SurveyNodeFunction } from '../data/volumes/ask-node.js';
+import { FolderTracker } from '../data/volumes/folder-tracker.js';
 import { VolumeSurveyor } from '../data/volumes/surveyor.js';
 import { VolumeTracker } from '../data/volumes/tracker.js';
 import { withDataBinding } from '../rules/datasets/changes.js';
@@ -99,7 +100,7 @@ export class VolumeCluster extends VolumeStore {
         );
       return { nodeId, found: new Map(names.filter(has).map((name) => [name, finding])) };
     };
-    for (const Loop of [Orchestrator, TaskReaper, VolumeTracker, Scheduler])
+    for (const Loop of [Orchestrator, TaskReaper, VolumeTracker, FolderTracker, Scheduler])
       new Loop({ ...this.options, ...NO_TRAFFIC }).start();
     new VolumeSurveyor({ ...this.options, surveyNode, onSkipped: () => undefined }).start();
   }

@@ -42,7 +42,7 @@ export function findUpgradeSet(
   const set = listRetainedUpgradeSets(record, now).find(({ id }) => id === upgrade?.backup_set);
   if (!set) return undefined;
   const backup = record?.history.find(({ id }) => id === set.id);
-  return { ...set, missing: set.is_partial ? backup?.set.missing_volumes : [] };
+  return { ...set, missing: set.is_partial ? backup && [...backup.set.missing_volumes, ...backup.set.uncovered] : [] };
 }
 
 /** A restore gives each volume that the set lacks an earlier backup. Returns -Infinity if their times are unknown. */

@@ -11,7 +11,8 @@ import { getNodeReason, getTaskReason } from '../reasons.js';
 import { hasHealthOrReadyCheck } from '../service/monitor.js';
 import { isPortOverdue, isRunningAndReady } from '../task/readiness.js';
 import { isTerminal, isDesiredToRun } from '../task/state.js';
-import { listVolumesUsedByTask, type VolumeLookup } from '../volume/binding.js';
+import { type VolumeLookup } from '../volume/binding.js';
+import { listRecordsUsedByTask } from '../volume/host-folder.js';
 import { findQuorumGroup } from './members.js';
 
 /** The parts of the cluster state that these rules read. */
@@ -127,7 +128,7 @@ function assessSlot(view: MemberLookup, task: Task | undefined, tasks: readonly 
     !isDesiredToRun(other) && other.status.state === 'running' && !isNodeDown(other, view);
   if (tasks.some(isStopping)) return { state: 'stopping' };
   if (!node || !servesAsMember(task, view)) return { state: assessNonServingTask(task) };
-  if (listVolumesUsedByTask(task, view).some(({ hold }) => hold) || isNetworkOwnerStopping(task, view))
+  if (listRecordsUsedByTask(task, view).some(({ hold }) => hold) || isNetworkOwnerStopping(task, view))
     return { state: 'stopping' };
   if (node.status.state !== 'ready' || getNodeReason(node.status) === 'unreachable') return { state: 'not_ready' };
   if (task.status.unheard) return { state: 'starting' };

@@ -6,6 +6,7 @@ import type { Volume } from '../../proto/types.js';
 import { findLatestBackupAge, type BackupAge } from '../volume/backup-age.js';
 import { findBackupPlace, isBackupReachable, isBuiltIn, type BackupPlace } from '../volume/built-in.js';
 import { isTrueCopyLost, listFallbacks, type VolumeFallback } from '../volume/fallbacks.js';
+import { hasTaskData } from '../volume/host-folder.js';
 import { findMembership, listMemberVolumes } from '../volume/membership.js';
 import { createNodeNameLookup } from '../volume/refs.js';
 import { getRestorableSpan } from '../volume/restorable.js';
@@ -15,7 +16,7 @@ import type { HealthContext, HealthView } from './problem.js';
 export function listDataAtRisk({ view }: Pick<HealthContext, 'view'>): DataAtRisk[] {
   const nodeNames = createNodeNameLookup(view);
   return [...view.volumes.values()]
-    .filter((volume) => volume.in_use && volume.has_data && !volume.has_driver && !isTrueCopyLost(volume, view))
+    .filter((volume) => volume.in_use && hasTaskData(volume) && !volume.has_driver && !isTrueCopyLost(volume, view))
     .map((volume) => assessVolume(volume, view))
     .sort(
       (a, b) =>

@@ -3,7 +3,7 @@ import test from 'node:test';
 import type { MountInput } from '../../proto/gen/swarm/v1/Mount.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeServiceSpec, makeVolume } from '../../proto/objects.js';
-import { COPY_LABEL, STACK_LABEL } from '../labels.js';
+import { BACKUP_EXCLUDE_LABEL, BACKUP_INCLUDE_LABEL, COPY_LABEL, STACK_LABEL } from '../labels.js';
 import { describeMissingBackups, listStackData } from './backup-coverage.js';
 
 const volume = (source: string, more: MountInput = {}): MountInput => ({
@@ -57,10 +57,20 @@ test('a project folder is data once it has a record, a copy has none, and any se
   assert.deepEqual(told([spec([volume('a')]), other], []), ['a: live']);
 });
 
-test('--convert-folders is advised only for a folder that may have a relative path', () => {
-  const data = listStackData([spec([volume('/srv/shop/files', { type: 'bind' })])], []);
-  const describe = (projectPaths?: string[]): string => describeMissingBackups(data, Infinity, projectPaths).join();
-  assert.match(describe(['/srv/shop/files']), /--convert-folders/);
-  assert.match(describe(), /--convert-folders/);
-  assert.match(describe(['/srv/shop/other']), /files \(host folder\).* Only local volumes can be backed up$/);
+test('a host folder is covered within the project or if it is included, and any other gets both cures', () => {
+  const mounts = ['shop/data', 'media', 'films', 'scratch'].map((name) =>
+    volume(`/srv/${name}`, { type: 'bind', target: `/${name}` }),
+  );
+  const labels = { [STACK_LABEL]: 'shop', [BACKUP_INCLUDE_LABEL]: '/media', [BACKUP_EXCLUDE_LABEL]: '/scratch/' };
+  const specs = [spec(mounts, { labels, stack_backup: { target: 'vault' } })];
+  const input: Parameters<typeof told> = [specs, [], undefined, (_, path) => path.startsWith('/srv/shop/')];
+  assert.deepEqual(told(...input), ['/srv/films: host folder', '/srv/media: stop', '/srv/shop/data: stop']);
+  assert.match(describeMissingBackups(listStackData(...input)).join(), /x-backup-include.*x-backup-exclude/);
+});
+
+test('an anonymous volume that a slot keeps is data like any other', () => {
+  const kept = [makeVolume({ name: 'f'.repeat(64), anonymous: { service: 'db', slot: 1, target: '/pg' } })];
+  assert.deepEqual(told([spec([], { name: 'db' })], kept), ['the anonymous volume of db at /pg: none']);
+  const backedUp = spec([], { name: 'db', stack_backup: { target: 'vault' } });
+  assert.deepEqual(told([backedUp], kept), ['the anonymous volume of db at /pg: stop']);
 });

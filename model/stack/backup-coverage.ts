@@ -1,17 +1,20 @@
 /**
- * Finds out which data of stacks is backed up, by default or by `x-backup`, and which is not, for warnings. Only named
- * local volumes can be backed up. They include "project
- * folders": local folders that a deploy uploads into volumes. Pure.
+ * Finds out which data of stacks is backed up, by default or by `x-backup`, and which is not, for warnings. Local
+ * volumes can be backed up, including the "project folders" that a deploy uploads into volumes, and so can the host
+ * folders that folder-coverage.ts selects. Pure.
  */
 import { formatShortList } from '../../lib/short-list.js';
+import { makeMount } from '../../proto/blank.js';
 import type { BackupPolicy, Cluster, Mount, ServiceSpec, Volume } from '../../proto/types.js';
 import { classifyStorage, findHostFolder } from '../directories/storage.js';
 import { isUserPath, mayHaveData } from '../host-paths/binds.js';
 import { COPY_LABEL, STACK_LABEL } from '../labels.js';
 import { isReproducibleVolume } from '../project/mounts.js';
-import { isCacheVolume } from '../volume/anonymous.js';
+import { keepsAnonymousVolume, isCacheVolume } from '../volume/anonymous.js';
+import { findMountedFolder, listEnclosingRecordNames } from '../volume/host-folder.js';
 import { UNTRACKED_REASONS, findUntrackedReason } from '../volume/policy.js';
-import { ADD_STACK_BACKUP_ADVICE, buildInheritedPolicy, resolveStackBackup } from './backup.js';
+import { isExcludedTarget, ADD_STACK_BACKUP_ADVICE, buildInheritedPolicy, resolveStackBackup } from './backup.js';
+import { isIncludedMount } from './folder-coverage.js';
 
 /** A volume or folder that a stack writes to. */
 export interface StackDataLocation {
@@ -35,10 +38,12 @@ export function listStackData(
   specs: readonly ServiceSpec[],
   volumes: Iterable<Volume>,
   cluster?: Cluster,
+  isInProject: (stack: string, path: string) => boolean = () => false,
 ): StackDataLocation[] {
   const volumeRecords = Map.groupBy(volumes, ({ name }) => name);
+  const anonymous = Map.groupBy([...volumeRecords.values()].flat(), (volume) => volume.anonymous?.service);
   const dataMounts = specs.flatMap((spec) =>
-    spec.task_template.container_spec.mounts
+    [...spec.task_template.container_spec.mounts, ...listKeptMounts(spec, anonymous.get(spec.name))]
       .filter((mount) => mayHoldData(mount) || isNeededFromHost(spec, mount))
       .map((mount) => ({ spec, mount })),
   );
@@ -57,19 +62,38 @@ export function listStackData(
     const { labels, task_template: task, stack_backup, backup_opt_out: optOut } = spec;
     const { source, target } = mount;
     const stack = labels[STACK_LABEL];
-    if (stack === undefined || COPY_LABEL in labels) return [];
+    if (stack === undefined || COPY_LABEL in labels || isExcludedTarget(spec, target)) return [];
     if ((stack_backup?.excluded ?? optOut?.sources)?.includes(source) || (optOut?.stack && !policies.has(source)))
       return [];
     if (isReproducibleVolume({ spec: task }, spec, source) && !volumeRecords.has(source)) return [];
-    const obstacle = findBackupObstacle(spec, mount, volumeRecords.get(source));
+    const path = findMountedFolder(mount);
+    const isCoverable =
+      path !== undefined &&
+      (isIncludedMount({ spec, mount }) ||
+        isInProject(stack, path) ||
+        listEnclosingRecordNames(path).some((name) =>
+          volumeRecords.get(name)?.some(({ host_folder }) => host_folder?.is_in_project),
+        ));
+    if (isCoverable && mount.read_only) return [];
+    const obstacle = isCoverable ? undefined : findBackupObstacle(spec, mount, volumeRecords.get(source));
     const policy = obstacle ? undefined : policies.get(source);
     if (policy === undefined && isCacheVolume(spec, target)) return [];
-    const name = task.container_spec.project_mounts.find(({ volume }) => volume === source)?.path ?? source;
+    const name = volumeRecords.get(source)?.[0]?.anonymous
+      ? `the anonymous volume of ${spec.name} at ${target}`
+      : (task.container_spec.project_mounts.find(({ volume }) => volume === source)?.path ?? source);
     return [{ stack, name, source, policy, ...(obstacle && { obstacle }) }];
   });
   const distinct = new Map(locations.map((data) => [`${data.stack} ${data.name}`, data]));
   return [...distinct].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, data]) => data);
 }
+
+/** Returns the anonymous volumes that the service's slots keep, as if it mounted them by their names. */
+const listKeptMounts = (spec: ServiceSpec, records: readonly Volume[] = []): Mount[] =>
+  records.flatMap(({ name, anonymous }) =>
+    anonymous && keepsAnonymousVolume(spec, anonymous.target)
+      ? makeMount({ type: 'volume', source: name, target: anonymous.target })
+      : [],
+  );
 
 function mayHoldData(mount: Mount): boolean {
   if (mount.read_only || mount.source === '') return false;
@@ -94,8 +118,8 @@ function findBackupObstacle(
   mount: Mount,
   records: readonly Volume[] = [],
 ): StackDataLocation['obstacle'] {
-  // A deploy converts only bind mounts, so the advice on those does not fit a bind volume.
   if (findHostFolder(mount) !== undefined) return mount.type === 'bind' ? 'host folder' : 'bind volume';
+  if (records.some(({ anonymous }) => anonymous)) return undefined;
   const reason = findUntrackedReason(spec, mount.source);
   if (reason === UNTRACKED_REASONS.name) return 'named by node or task';
   return reason !== undefined || records.some(({ has_driver }) => has_driver) ? 'volume driver' : undefined;
@@ -105,13 +129,8 @@ const MAX_STACKS_SHOWN = 3;
 
 /**
  * Returns a note about the data that is not backed up, if there is any. `maxNames` limits the names for each stack.
- * `projectPaths` are the host folders that stack files name by a relative path, if that is known.
  */
-export function describeMissingBackups(
-  all: readonly StackDataLocation[],
-  maxNames?: number,
-  projectPaths?: readonly string[],
-): string[] {
+export function describeMissingBackups(all: readonly StackDataLocation[], maxNames?: number): string[] {
   const unprotected = all.filter(({ policy }) => policy === undefined);
   if (unprotected.length === 0) return [];
   const formatLocation = ({ name, obstacle }: StackDataLocation): string =>
@@ -120,13 +139,14 @@ export function describeMissingBackups(
     ([stack, data]) => `${formatShortList(data.map(formatLocation), maxNames)} in stack ${stack}`,
   );
   const more = stacks.length > MAX_STACKS_SHOWN ? '; and more, which "swarm stack plan" names' : '';
-  const advice = unprotected.every(({ obstacle }) => obstacle)
-    ? 'Only local volumes can be backed up'
-    : `To back up local volumes and project folders, ${ADD_STACK_BACKUP_ADVICE}`;
-  const mayBeConverted = ({ obstacle, source }: StackDataLocation): boolean =>
-    obstacle === 'host folder' && (projectPaths?.includes(source) ?? true);
-  const folders = unprotected.some(mayBeConverted)
-    ? '. To turn folders with a relative path into volumes, run "swarm stack deploy --convert-folders", first with --dry-run'
-    : '';
-  return [`data without a backup: ${stacks.slice(0, MAX_STACKS_SHOWN).join('; ')}${more}. ${advice}${folders}`];
+  const has = (...obstacles: StackDataLocation['obstacle'][]): boolean =>
+    unprotected.some(({ obstacle }) => obstacles.includes(obstacle));
+  const advice = [
+    has(undefined) && `To back up local volumes and the folders of the project, ${ADD_STACK_BACKUP_ADVICE}`,
+    has('host folder', 'bind volume') &&
+      "To back up a host folder outside the project, name its mount's target in the service's x-backup-include",
+    unprotected.some(({ obstacle }) => obstacle) &&
+      'Name the targets of data that needs no backup here in x-backup-exclude',
+  ].filter(Boolean);
+  return [`data without a backup: ${stacks.slice(0, MAX_STACKS_SHOWN).join('; ')}${more}. ${advice.join('. ')}`];
 }

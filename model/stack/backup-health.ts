@@ -47,6 +47,15 @@ export function listStackBackupProblems(
       publicCause: `it lacks ${formatMissingVolumes(partial)}`,
       advice: formatPartialSetAdvice(id),
     });
+  // Nobody has asked for default backups, so what they cannot have is a risk, and no problem.
+  const last = history.findLast(({ kind, state }) => kind === 'backup' && state === 'succeeded')?.set;
+  if (!partial && last?.uncovered.length && !isBuiltIn(last) && !isBuiltIn(policy))
+    problems.push({
+      kind: 'partial',
+      text: `the last backup set is partial: ${explainMissingVolumes(last).join('. ')}`,
+      publicCause: `it lacks ${formatMissingVolumes(last)}`,
+      advice: formatPartialSetAdvice(id),
+    });
   if (status.suspect) {
     const reason =
       history.findLast(({ kind, set }) => kind === 'backup' && set.suspect)?.warnings[0] ?? 'its data has shrunk';

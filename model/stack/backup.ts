@@ -16,7 +16,8 @@ import type {
   VolumePolicy,
 } from '../../proto/types.js';
 import { DEFAULT_BACKUPS_LEVEL } from '../features/levels.js';
-import { COPY_LABEL, STACK_LABEL } from '../labels.js';
+import { BACKUP_EXCLUDE_LABEL, COPY_LABEL, STACK_LABEL } from '../labels.js';
+import { isTargetListed } from '../service/label-settings.js';
 import { isCacheVolume } from '../volume/anonymous.js';
 import { BUILT_IN_TARGET } from '../volume/built-in.js';
 import type { BackupMethodName } from '../volume/methods/method.js';
@@ -59,15 +60,21 @@ export function findStackBackupPolicy(
  * what has opted out, what has its own target, and what is labeled as a cache.
  */
 export const resolveStackBackup = (spec: ServiceSpec, cluster: Cluster | undefined): StackBackupPolicy | undefined =>
-  makesDefaultBackups(cluster) ? findWantedBackupPolicy(spec) : (spec.stack_backup ?? undefined);
+  makesDefaultBackups(cluster) ? findWantedBackupPolicy(spec) : findSpecBackupPolicy(spec);
+
+function findSpecBackupPolicy(spec: ServiceSpec): StackBackupPolicy | undefined {
+  const [{ stack_backup: policy }, listed] = [spec, listExcludedSources(spec)];
+  return policy && listed.length > 0 ? { ...policy, excluded: [...policy.excluded, ...listed] } : (policy ?? undefined);
+}
 
 /** The same for a swarm that makes default backups. */
 export function findWantedBackupPolicy(spec: ServiceSpec): StackBackupPolicy | undefined {
-  if (spec.stack_backup || !wantsDefaultBackups(spec)) return spec.stack_backup ?? undefined;
+  if (spec.stack_backup || !wantsDefaultBackups(spec)) return findSpecBackupPolicy(spec);
   const caches = spec.task_template.container_spec.mounts.filter(({ target }) => isCacheVolume(spec, target));
   const own = spec.volumes.filter(({ backup }) => backup);
   return buildDefaultPolicy(spec, [
     ...(spec.backup_opt_out?.sources ?? []),
+    ...listExcludedSources(spec),
     ...[...caches, ...own].map(({ source }) => source),
   ]);
 }
@@ -80,6 +87,15 @@ export function explainMissingStackBackups(services: readonly Service[], cluster
   const command = cluster?.spec.default_backups_off ? 'swarm update --default-backups' : 'swarm upgrade';
   return `the swarm makes no default backups. Use "${command}", or ${ADD_STACK_BACKUP_ADVICE}`;
 }
+
+/** Whether `x-backup-exclude` names this mount target. */
+export const isExcludedTarget = ({ labels }: ServiceSpec, target: string): boolean =>
+  isTargetListed(labels[BACKUP_EXCLUDE_LABEL], target);
+
+const listExcludedSources = (spec: ServiceSpec): string[] =>
+  spec.task_template.container_spec.mounts.flatMap(({ source, target }) =>
+    source !== '' && isExcludedTarget(spec, target) ? source : [],
+  );
 
 export const makesDefaultBackups = (cluster: Cluster | undefined): boolean =>
   cluster !== undefined && cluster.feature_level >= DEFAULT_BACKUPS_LEVEL && !cluster.spec.default_backups_off;
@@ -101,8 +117,8 @@ function buildDefaultPolicy({ labels }: ServiceSpec, excluded: string[]): StackB
 }
 
 /** Whether the top-level `x-backup` includes the local volume with this mount source. */
-export const isCoveredByStackBackup = ({ stack_backup: policy }: ServiceSpec, source: string): boolean =>
-  policy !== null && !policy.excluded.includes(source);
+export const isCoveredByStackBackup = (spec: ServiceSpec, source: string): boolean =>
+  findSpecBackupPolicy(spec)?.excluded.includes(source) === false;
 
 /** Returns the method of the covered volumes that have no policy of their own. */
 export const getInheritedMethod = ({ method }: Pick<StackBackupPolicy, 'method'>): BackupMethodName =>

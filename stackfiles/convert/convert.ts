@@ -61,7 +61,7 @@ export function convertProject(original: Project, stack: string): StackSpecs {
   );
   const [secrets, configs] = [convertSecrets(project, stack), convertConfigs(project, stack)];
   const { gaps } = project.source.uses;
-  const { ambiguousEnvFiles, projectPaths } = project.source;
+  const { ambiguousEnvFiles } = project.source;
   const plainValues = project.source.stored.listPlainValues();
   const converted = Object.entries(project.services).map(([key, service]) => {
     const spec = convertService(service, { key, extraAliases: extraAliases.get(key) }, project, stack);
@@ -89,7 +89,6 @@ export function convertProject(original: Project, stack: string): StackSpecs {
     secrets,
     configs,
     ...(plainValues.size > 0 && { plainValues }),
-    ...(projectPaths.size > 0 && { projectPaths: [...projectPaths] }),
     ...(gaps.length > 0 && { gaps }),
     ...(ambiguousEnvFiles.size > 0 && { ambiguousEnvFiles }),
     ...(inactiveKeys.length > 0 && { inactiveServices: inactiveKeys.map((key) => `${stack}_${key}`) }),

@@ -3,6 +3,7 @@ import { millisToNanos } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { findQuorumGroup } from '../../model/disruption/members.js';
 import { listStackData, describeMissingBackups, type StackDataLocation } from '../../model/stack/backup-coverage.js';
+import { isInCheckout, type ProjectLocation } from '../../model/stack/folder-coverage.js';
 import { isBuiltIn } from '../../model/volume/built-in.js';
 import { explainFreezeRisk } from '../../model/volume/freeze-tolerance.js';
 import { isFrequentSchedule } from '../../model/volume/frequent-schedule.js';
@@ -22,7 +23,7 @@ export function describeBackupCoverage(
   { stack, operations, restores }: DeployPlan,
   existing: readonly Service[],
   volumes: readonly Volume[],
-  projectPaths?: readonly string[],
+  files?: ProjectLocation,
   cluster?: Cluster,
 ): { notes: string[]; warnings: Warning[] } {
   if (restores !== undefined) return { notes: [], warnings: [] };
@@ -31,12 +32,13 @@ export function describeBackupCoverage(
   );
   const plannedSpecs = [...plannedSpecByName.values()].flatMap((spec) => spec ?? []);
   const unplanned = existing.map(({ spec }) => spec).filter(({ name }) => !plannedSpecByName.has(name));
+  const isInProject = (owner: string, path: string): boolean => owner === stack && isInCheckout(files, path);
   // Default backups are no news in a plan, and `swarm status` names what they leave out.
-  const data = listStackData([...unplanned, ...plannedSpecs], volumes, cluster).filter(
+  const data = listStackData([...unplanned, ...plannedSpecs], volumes, cluster, isInProject).filter(
     (item) => item.stack === stack && !isBuiltIn(item.policy),
   );
   /** `Infinity` is the maximum number of names to list. */
-  const missingBackupLines = describeMissingBackups(data, Infinity, projectPaths);
+  const missingBackupLines = describeMissingBackups(data, Infinity);
   const policy = plannedSpecs[0]?.stack_backup;
   const freezeNotes = describeFreezes(data, volumes);
   const refusals = listFreezeRefusals(data, plannedSpecs);

@@ -11,7 +11,7 @@ import { computeNextScheduledTime } from '../../model/service/schedule.js';
 import { listStackBackupProblems } from '../../model/stack/backup-health.js';
 import { describeStackOperationProgress, describeStackOperationOutcome } from '../../model/stack/operation-text.js';
 import { getBackupSetRetention, getInheritedMethod, findStackBackupPolicy } from '../../model/stack/backup.js';
-import { isPartialSet } from '../../model/stack/partial-set.js';
+import { listMissingNames, isPartialSet } from '../../model/stack/partial-set.js';
 import { formatRetention } from '../../model/volume/policy.js';
 import { computeStackDailyUpload } from '../../model/volume/uploads.js';
 import type { Cluster, Service, StackBackup, StackOperation, Volume } from '../../proto/types.js';
@@ -40,9 +40,9 @@ export const backupSetHandlers: CallHandlerMap<BackupSetCalls> = {
     return {
       sets: sets
         .toReversed()
-        .map(({ id, stack, target, time, revision, release, bytes, suspect, cluster_id, missing_volumes }) => ({
+        .map(({ id, stack, target, time, revision, release, bytes, suspect, cluster_id, ...contents }) => ({
           ...{ id, stack, target, time, revision, release, bytes, suspect },
-          missing: missing_volumes.map((volume) => volume.id),
+          missing: listMissingNames(contents),
           cluster: cluster_id,
           isForeign: cluster_id !== ownCluster.id,
         })),

@@ -11,7 +11,12 @@ import {
   describeStackOperationOutcome,
   formatSuspectStackBackupAdvice,
 } from '../../../model/stack/operation-text.js';
-import { explainMissingVolumes, formatPartialSetAdvice, isPartialSet } from '../../../model/stack/partial-set.js';
+import {
+  listMissingNames,
+  explainMissingVolumes,
+  formatPartialSetAdvice,
+  isPartialSet,
+} from '../../../model/stack/partial-set.js';
 import type { StackOperation } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
@@ -59,7 +64,7 @@ async function waitForResult(app: App, stack: string, id: string, flags: FollowF
   if (result.state !== 'succeeded') return app.fail(createOperationError(result, summary));
   if (result.kind === 'backup') app.result.add({ set: id });
   if (result.kind === 'backup' && isPartialSet(result.set)) {
-    app.result.add({ missingVolumes: result.set.missing_volumes.map((volume) => volume.id) });
+    app.result.add({ missingVolumes: listMissingNames(result.set) });
     const advice = [
       formatPartialSetAdvice(stack),
       ...(result.set.suspect ? [formatSuspectStackBackupAdvice(stack)] : []),

@@ -31,6 +31,8 @@ interface Options extends FollowFlags, ConsentOptions {
   cluster?: string;
   target?: string;
   as?: string;
+  into?: string;
+  volume?: string[];
   allowEgress?: boolean;
   allowPartial?: boolean;
   test?: boolean;
@@ -47,15 +49,26 @@ export const addCommand: AddCommand = (command, app) => {
     .option('--target <target>', 'The target that has it (default: that of the stack, or else all)')
     .option('--as <name>', 'Restore a copy without routes, published ports, schedules, backups and egress')
     .addOption(new Option('--test', 'Restore such a copy, wait until it is healthy, and remove it').conflicts('as'))
+    .addOption(
+      new Option(
+        '--into <stack>',
+        'Give only the data to another running stack, which keeps its services and settings',
+      ).conflicts(['as', 'test']),
+    )
+    .option(
+      '--volume <name>',
+      'With --into: only this volume or host folder. May be repeated',
+      (name: string, names: string[] = []) => [...names, name],
+    )
     .option('--allow-egress', 'Let the copy open connections to the outside, such as to send mail')
-    .option('--allow-partial', 'Restore a set that lacks volumes. Each gets its last earlier backup, if it has one')
+    .option('--allow-partial', 'Restore a set that lacks data. A volume gets its last earlier backup, if it has one')
     .option('--drop-constraints', 'Drop the placement constraints that no node meets')
     .addOption(createYesOption('Do not ask before replacing services and data'));
   addConsentOptions(command)
     .addHelpText(
       'after',
       `
-Brings back the services, volumes, secrets, configs, project files and built images of a backup set.
+Brings back the services, volumes, host folders, secrets, configs, project files and built images of a backup set.
 A new cluster needs only the target, with its password and recovery key. Do not deploy the stack first.
 A running stack stops only when all data is staged. The data that it had is set aside, and never deleted.
 
@@ -64,7 +77,8 @@ ${TIMES_HELP}
 Examples:
   swarm stack restore shop
   swarm stack restore --at "yesterday 14:05" --dry-run shop
-  swarm stack restore --as copy shop`,
+  swarm stack restore --as copy shop
+  swarm stack restore --into staging --volume uploads shop`,
     )
     .action(app.action<Options>(([stack = ''], options) => restoreStack(app, stack, options)));
 };
@@ -77,10 +91,22 @@ export function restoreStack(app: App, stack: string, options: Options): Promise
 }
 
 function buildRestoreRequest({ io }: App, stack: string, options: Options): RestoreStackRequest {
-  const { set: backupSetId = '', cluster = '', target = '', at, as, test = false, yes: replace = false } = options;
+  const {
+    set: backupSetId = '',
+    cluster = '',
+    target = '',
+    at,
+    as = options.into,
+    test = false,
+    yes: replace = false,
+  } = options;
+  if (options.volume && options.into === undefined)
+    throw swarmError('USAGE', {
+      why: '--volume needs --into. For one volume of this stack, use "swarm volume restore"',
+    });
   // Rejects empty values: an unset shell variable in a script must not select the default, such as the latest backup
   // set.
-  for (const flag of ['set', 'cluster', 'at', 'as'] as const)
+  for (const flag of ['set', 'cluster', 'at', 'as', 'into'] as const)
     if (options[flag]?.trim() === '') throw swarmError('USAGE', { why: `--${flag} is empty` });
   return {
     ...{ target, test, replace },
@@ -89,6 +115,7 @@ function buildRestoreRequest({ io }: App, stack: string, options: Options): Rest
     cluster_id: cluster.trim(),
     at: at === undefined ? '' : formatRfc3339(parseTimeFlag(io, '--at', at, io.clock.now())),
     copy_name: as === undefined ? '' : validateStackName(as),
+    ...(options.into !== undefined && { data_only: { volumes: options.volume ?? [] } }),
     allow_egress: options.allowEgress ?? false,
     ...(options.allowPartial && { allow_partial: true }),
     drop_constraints: options.dropConstraints ?? false,
@@ -105,8 +132,10 @@ async function restore(app: App, request: RestoreStackRequest, flags: FollowFlag
    * restore will stop.
    */
   const plan = await app.cluster.restoreStack(request, callOptions);
+  const isDataOnly = Boolean(request.data_only);
   const backupSet = must(plan.set, 'the set of a plan');
-  if (!flags.quiet || plan.operation_id === '') io.out(renderRestorePlan(plan, backupSet, io.clock.now()));
+  if (!flags.quiet || plan.operation_id === '')
+    io.out(renderRestorePlan(plan, backupSet, io.clock.now(), { isDataOnly }));
   app.warn(plan.warnings.map((text) => createWarning('restore_plan_report', text)));
   if (!request.test) announceDowntimes(app, plan.downtimes);
   const { stack, steps: operations, replaces } = plan;
@@ -120,7 +149,12 @@ async function restore(app: App, request: RestoreStackRequest, flags: FollowFlag
   });
   if (request.dry_run) return exitCodes.done;
   if (plan.operation_id !== '') return followStackOperation(app, plan.stack, plan.operation_id, flags);
-  if (!(await confirm(app, `This replaces the services and the data of ${plan.stack}. Continue?`)))
+  if (
+    !(await confirm(
+      app,
+      `This replaces ${isDataOnly ? 'that data' : 'the services and the data'} of ${plan.stack}. Continue?`,
+    ))
+  )
     throw swarmError('RESTORE_UNCONFIRMED', {});
   // Pin the set that the user confirmed, since a newer set may have been created in the meantime.
   const confirmedRequest = {

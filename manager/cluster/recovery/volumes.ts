@@ -25,12 +25,12 @@ const RECOVERY_ACTIVITY = 'recovery of the managers';
 export function planVolumeRecheck(view: StoreView, now: Millis): StoreChange[] {
   const isBusy = (volume: Volume): boolean => getVolumeActivity(volume, view) !== undefined;
   const volumes = [...view.volumes.values()]
-    .filter((volume) => isBusy(volume) || volume.survey !== 'after_recovery')
+    .filter((volume) => isBusy(volume) || (volume.survey !== 'after_recovery' && !volume.host_folder))
     .sort((a, b) => Number(isBusy(b)) - Number(isBusy(a)))
     .map((volume) =>
       buildVolumeUpdate({
         ...withPreemption({ view, now }, volume, RECOVERY_ACTIVITY),
-        survey: 'after_recovery',
+        survey: volume.host_folder ? 'done' : 'after_recovery',
         standby: markStandbyInDoubt(volume),
       }),
     );

@@ -14,6 +14,7 @@ import { isRunningOrWaitingForPort } from '../../../model/task/readiness.js';
 import { isAfter, isDesiredToRun } from '../../../model/task/state.js';
 import { resolveOnLossPolicy } from '../../../model/volume/binding.js';
 import type { BackupSource, ContainerExecRequest, ResticRepository } from '../../../model/volume/calls/backup.js';
+import { formatRecordName } from '../../../model/volume/host-folder.js';
 import { getSharedMaxFreeze } from '../../../model/volume/methods/freeze.js';
 import { getBackupMethod, runsCommands } from '../../../model/volume/methods/table.js';
 import type { BackupPreview } from '../../../proto/gen/swarm/v1/BackupPreview.js';
@@ -28,6 +29,7 @@ import type { StoreView } from '../../store/types.js';
 import { findReceiver } from './archive/receiver.js';
 import { findAnyTarget } from './built-in/target.js';
 import { computeFreezeLimit } from './freeze-round.js';
+import { explainOutdatedNode } from './host-folders.js';
 import { getMethodDriver } from './methods.js';
 import { isNodeUp, explainRestartObstacle } from './nodes.js';
 import { getOwnRepository } from './repository.js';
@@ -128,6 +130,8 @@ function explainDoubtfulData(view: StoreView, volume: Volume): string | undefine
   if (!has_data || node_id === '') return 'no task has started on it yet';
   if (survey !== 'done') return 'the nodes have yet to say which of them have it';
   if (!isNodeUp(view, node_id)) return `its node ${formatNodeName(view, node_id)} is not ready`;
+  const outdated = explainOutdatedNode(volume, view.nodes.get(node_id));
+  if (outdated !== undefined) return outdated;
   if (missing !== 'present')
     return `its data is missing on ${formatNodeName(view, node_id)}. "swarm status" says what to do`;
   const split = findBlockingSplit(view, volume);
@@ -243,8 +247,8 @@ function explainIdleService(service: Service | undefined): string | undefined {
     : undefined;
 }
 
-const createImpossibleError = ({ name }: Volume, reason: string): Error =>
-  swarmError('BACKUP_IMPOSSIBLE', { name, why: reason });
+const createImpossibleError = (volume: Volume, reason: string): Error =>
+  swarmError('BACKUP_IMPOSSIBLE', { name: formatRecordName(volume), why: reason });
 
 /** Previews the backup of volumes that are backed up as of the same moment. */
 export function buildBackupPreview(view: StoreView, target: string, volumes: readonly Volume[]): BackupPreview {
@@ -259,7 +263,8 @@ export function buildBackupPreview(view: StoreView, target: string, volumes: rea
 }
 
 function toPreviewedVolume(view: StoreView, volume: Volume, frozen: readonly Volume[]): PreviewedVolume {
-  const { name, node_id, policy } = volume;
+  const { node_id, policy } = volume;
+  const name = formatRecordName(volume);
   const freeze = frozen.includes(volume) ? forecastFreeze(view, volume, frozen) : null;
   return { name, node: formatNodeName(view, node_id), method: policy.backup?.method ?? '', freeze };
 }

@@ -8,7 +8,7 @@ import { formatMillis } from '../../../lib/units.js';
 import { findQuorumGroup } from '../../../model/disruption/members.js';
 import { isBuiltIn } from '../../../model/volume/built-in.js';
 import type { FreezeVolume } from '../../../model/volume/calls/freeze.js';
-import { writesToVolume } from '../../../model/volume/names.js';
+import { writesToRecord } from '../../../model/volume/host-folder.js';
 import type { Volume } from '../../../proto/types.js';
 import type { CallNode, NodeCallOptions } from '../../access/tunnels/node-calls.js';
 import { listTasksOnTrueCopy } from '../../rules/volumes/find.js';
@@ -45,7 +45,7 @@ export const isRoundGivenUp = (error: unknown): boolean =>
 /** Returns the limit for volumes that one node freezes together. Even a single frozen member can start an election. */
 export function computeFreezeLimit(view: StoreView, volumes: readonly Volume[], maxFreeze: Millis): FreezeLimit {
   const [group] = volumes
-    .flatMap((volume) => listTasksOnTrueCopy(view, volume).filter((task) => writesToVolume(task, volume.name)))
+    .flatMap((volume) => listTasksOnTrueCopy(view, volume).filter((task) => writesToRecord(task, volume)))
     .flatMap(({ service_id }) => view.services.get(service_id) ?? [])
     .flatMap(({ spec }) => findQuorumGroup(spec) ?? []);
   return group && maxFreeze > limits.freeze_member_ms
@@ -172,7 +172,8 @@ export class FreezeRound {
   }
 }
 
-const toFreezeVolume = ({ policy, name, mark }: Volume): FreezeVolume => ({
+const toFreezeVolume = ({ policy, name, mark, host_folder }: Volume): FreezeVolume => ({
+  ...(host_folder && { folder: host_folder.path }),
   ...(isBuiltIn(policy.backup) && { isBudgeted: true }),
   name,
   mark,

@@ -22,6 +22,7 @@ import { FreezeRound, type CapturedCopy } from './freeze-round.js';
 import { getMethodDriver } from './methods.js';
 import { PartFailures, withVolumeContext } from './part-failures.js';
 import { saveMemory, withSaveResult, type MemorySave } from './save-memory.js';
+import { beginUpgradePause, prepareUpgradePause } from './upgrade-pause.js';
 import { VolumeBackup, type ConfirmedBackup } from './volume-backup.js';
 
 export interface MultiVolumeBackupOptions {
@@ -30,6 +31,7 @@ export interface MultiVolumeBackupOptions {
   /** The stack's `max_pause`, or 0. The highest one of it and of the volumes applies. */
   maxPause: number;
   gate?: HoldGate;
+  precedesUpgrade?: boolean;
   /** Whether a volume's last backup may stand for a new one of the same data. Unset: each volume gets a new backup. */
   mayKeep?: ((last: StoredBackup) => boolean) | undefined;
   /** For a backup set: the sets whose parts must not expire. */
@@ -153,6 +155,8 @@ export class MultiVolumeBackup {
     const databases = backups.filter(({ plan }) => getMethodDriver(plan.policy).archiver);
     const volumesToStop = backupsNeedingStop.map((backup) => backup.run.volume);
     const stopsTasks = volumesToStop.length > 0;
+    const { precedesUpgrade, callNode } = this.#options;
+    const upgraded = precedesUpgrade ? await prepareUpgradePause(run, volumesToStop, { callNode, signal }) : [];
     if (stopsTasks) await gate?.wait();
     const passes = await Promise.all(
       backupsNeedingStop.map((backup) =>
@@ -165,7 +169,9 @@ export class MultiVolumeBackup {
     if (stopsTasks) {
       run.beginParts('storing what has changed, while the writers are stopped', volumesToStop);
       const pauses = backupsNeedingStop.map(({ plan }) => plan.policy.max_pause);
-      await run.hold(getMaxPause({ max_pause: Math.max(this.#options.maxPause, ...pauses) }), volumesToStop, gate);
+      const maxPause = getMaxPause({ max_pause: Math.max(this.#options.maxPause, ...pauses) });
+      await run.hold(maxPause, volumesToStop, gate);
+      await beginUpgradePause(run, upgraded);
     }
     const stoppedAt = run.clock.now();
     const readClocks = (callSignal: AbortSignal): Promise<void> => this.#readDatabaseClocks(databases, callSignal);

@@ -23,6 +23,7 @@ import { awaitsBlockedUpdate } from '../../rules/tasks/slot-version.js';
 import { listBoundServices, listTasksOnTrueCopy } from '../../rules/volumes/find.js';
 import { createStoreDraft } from '../../store/draft.js';
 import type { StoreView } from '../../store/types.js';
+import { explainOutdatedNode, listFolderCompanions } from './host-folders.js';
 
 export const isNodeUp = (view: StoreView, nodeId: string): boolean => view.nodes.get(nodeId)?.status.state === 'ready';
 
@@ -84,6 +85,15 @@ export function listCompanionVolumes(view: StoreView, volume: Volume): Volume[] 
   return [...found.values()].slice(1);
 }
 
+/** Like `listCompanionVolumes`, with the host folders that tie the same services to a node. */
+function listRestoreCompanions(view: StoreView, volume: Volume): Volume[] {
+  const found = new Map([[volume.id, volume]]);
+  for (const each of found.values())
+    for (const other of [...listCompanionVolumes(view, each), ...listFolderCompanions(view, each)])
+      if (!found.has(other.id)) found.set(other.id, other);
+  return [...found.values()].slice(1);
+}
+
 /** Returns why the node cannot run restic, or undefined if it can. */
 export function explainUnusableNode(node: Node): string | undefined {
   return node.status.state === 'ready' ? undefined : `${getNodeName(node)} is ${node.status.state}`;
@@ -110,12 +120,12 @@ export function explainRestartObstacle(view: StoreView, volume: Volume): string 
 /** Returns why the volume cannot be restored on the node, or undefined if it can. */
 export function explainUnfitRestoreNode(view: StoreView, volume: Volume, node: Node): string | undefined {
   const name = getNodeName(node);
-  const why = explainUnusableNode(node);
+  const why = explainUnusableNode(node) ?? explainOutdatedNode(volume, node);
   if (why !== undefined) return why;
   if (node.id === volume.node_id) return explainRestartObstacle(view, volume);
   if (!isSchedulable(node)) return `${name} takes no new tasks`;
   const owner = [...view.volumes.byName(volume.name)].find(
-    (other) => other.id !== volume.id && involvesNode(other, node.id),
+    (other) => other.id !== volume.id && involvesNode(other, node.id) && (other.in_use || !other.host_folder),
   );
   if (owner) return `${name} has separate data under this name, as ${owner.id}`;
   const excluded = listBoundServices(view, volume)
@@ -149,7 +159,7 @@ export function explainUnstartableTasks(view: StoreView, volume: Volume, node: N
  * since the user can still bring what the node lacks. Throws RESTORE_IMPOSSIBLE.
  */
 export function chooseRestoreTargetNode(view: StoreView, volume: Volume, { mustSuitTasks = false } = {}): Node {
-  const companions = listCompanionVolumes(view, volume);
+  const companions = listRestoreCompanions(view, volume);
   const requiredNodeId = [volume.node_id, ...companions.map(getFutureNodeId)].find((id) => isNodeUp(view, id));
   const group = [volume, ...companions];
   const explainUnfit = (node: Node): string | undefined =>

@@ -16,6 +16,7 @@ const VOLUME_FAULTS = [
   'BACKUP_COMMAND_FAILED',
   'BACKUP_UNREADABLE',
   'BACKUP_VOLUME_MISSING',
+  'HOST_FOLDER_UNUSABLE',
   'VOLUME_MISSING',
   'FREEZE_UNSUPPORTED',
   'FREEZE_TOO_LARGE',
@@ -29,15 +30,17 @@ const VOLUME_FAULTS = [
 const ERRORS_NAMING_VOLUME = [
   'BACKUP_IMPOSSIBLE',
   'FREEZE_DISTURBED',
+  'HOST_FOLDER_UNUSABLE',
   'RESTORE_IMPOSSIBLE',
   'RESTORE_NO_MOMENT',
   'VOLUME_MISSING',
 ] as const;
 
 /** Adds the name of the volume to a failure, since all volumes of an operation share the message. */
-function addVolumeContext({ name }: Volume, error: unknown): unknown {
+function addVolumeContext({ name, host_folder }: Volume, error: unknown): unknown {
   if (!(error instanceof SwarmError) || ERRORS_NAMING_VOLUME.some((code) => hasCode(error, code))) return error;
-  return swarmError('STACK_OPERATION_FAILED', { why: `volume ${name}: ${error.message}` }, { cause: error });
+  const subject = host_folder?.path ?? `volume ${name}`;
+  return swarmError('STACK_OPERATION_FAILED', { why: `${subject}: ${error.message}` }, { cause: error });
 }
 
 export const withVolumeContext = <Result>(volume: Volume, work: Promise<Result>): Promise<Result> =>

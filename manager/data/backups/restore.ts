@@ -20,6 +20,7 @@ import { STACK_LABEL } from '../../../model/labels.js';
 import { getFutureNodeId } from '../../../model/volume/activity.js';
 import { listBackupAgeWarnings } from '../../../model/volume/backup-age.js';
 import { findCopyOnNode, markSplit, markStale, withCopy, withFilledCopy } from '../../../model/volume/copies.js';
+import { formatRecordName, hasTaskData } from '../../../model/volume/host-folder.js';
 import { resolveNodeIndependentVolumeName } from '../../../model/volume/names.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import { isSameMessage } from '../../../proto/objects.js';
@@ -39,6 +40,7 @@ import type {
 import type { AdoptionResult } from '../volumes/transfer.js';
 import { describeVolumesAhead } from './ahead.js';
 import { flushArchive } from './archive/flush.js';
+import { buildFolderRestore, withRestoredFolder } from './host-folders.js';
 import { explainRestoreCancellation, findLossTime, mustFollowRestoredCompanion } from './loss.js';
 import {
   listCompanionVolumes,
@@ -147,14 +149,16 @@ export const withRestoredData =
     // it is split: a lost node has what was written since the backup, and its task may still be writing. That also
     // holds if the node has returned meanwhile, since nobody has agreed to give up those writes.
     const oldCopyState = operation.replace && !isNodeGone(view, stored.node_id) ? markStale(now) : markSplit('lost');
-    const restoredVolume = withFilledCopy(withNewerCopiesSplit(view, stored, staged.moment), {
-      nodeId: operation.node_id,
-      mark,
-      setAside,
-      oldCopy: oldCopyState,
-      clones: stored.missing === 'present' ? oldCopyState : markSplit('lost'),
-      now,
-    });
+    const restoredVolume = stored.host_folder
+      ? withRestoredFolder(stored, stored.host_folder, operation.node_id)
+      : withFilledCopy(withNewerCopiesSplit(view, stored, staged.moment), {
+          nodeId: operation.node_id,
+          mark,
+          setAside,
+          oldCopy: oldCopyState,
+          clones: stored.missing === 'present' ? oldCopyState : markSplit('lost'),
+          now,
+        });
     return withBackupStatus(withChainEnded(restoredVolume, 'it was restored'), {
       restored: staged.choice,
       restore_failure: '',
@@ -200,6 +204,10 @@ export async function adoptStagingVolume(
   const mark = (operation.node_id === volume.node_id && volume.mark) || run.mark;
   const request = { volume: volume.name, staging, labels: computeVolumeLabels(view, volume), mark };
   try {
+    if (volume.host_folder) {
+      const folderRestore = buildFolderRestore(run, volume.host_folder, staging);
+      return { ...(await callNode(operation.node_id, 'folder-adopt', folderRestore, { signal })), mark: '' };
+    }
     const result = await callNode(operation.node_id, 'staging-adopt', request, { signal });
     return { setAside: result.setAside, mark: result.mark === mark ? mark : '' };
   } catch (error) {
@@ -212,8 +220,10 @@ export async function adoptStagingVolume(
   }
 }
 
-const describePossibleReplacement = ({ volume: { name } }: SingleVolumeRun): string =>
-  `if it has replaced the data, "swarm volume ls" shows the old data in a volume whose name begins with ${name}.old-`;
+const describePossibleReplacement = ({ volume: { name, host_folder } }: SingleVolumeRun): string =>
+  host_folder
+    ? `if it has replaced the data, the old data is at a path that begins with ${host_folder.path}.old-`
+    : `if it has replaced the data, "swarm volume ls" shows the old data in a volume whose name begins with ${name}.old-`;
 
 /** A restore may take hours, in which somebody may have drained the node or changed a constraint. */
 function checkNodeStillFits(view: StoreView, volume: Volume, nodeId: string): void {
@@ -239,9 +249,10 @@ export function withRestoreFailure(volume: Volume, message: string): Volume {
   const operation = must(volume.operation, 'the operation that fails');
   const { automatic, node_id, progress, requested_at: since } = operation;
   const mayHaveCopy = progress?.phase === 'adopting' && node_id !== volume.node_id && !findCopyOnNode(volume, node_id);
-  const next = mayHaveCopy
-    ? withCopy(volume, { node_id, state: 'stale', since, mark: getAttemptMark(operation), undated: true })
-    : volume;
+  const next =
+    mayHaveCopy && !volume.host_folder
+      ? withCopy(volume, { node_id, state: 'stale', since, mark: getAttemptMark(operation), undated: true })
+      : volume;
   return withBackupStatus(next, automatic ? { restore_failure: message } : {});
 }
 
@@ -266,13 +277,13 @@ function computeVolumeLabels(view: StoreView, volume: Volume): Record<string, st
  */
 export function listOldDataLocations(
   view: StoreView,
-  { name, node_id: oldNodeId, has_data, missing }: Volume,
+  { name, node_id: oldNodeId, has_data, missing, host_folder }: Volume,
   nodeId: string,
   setAside: string,
 ): string[] {
   const locations = setAside === '' ? [] : [`${formatNodeName(view, nodeId)}:${setAside}`];
-  if (has_data && missing !== 'gone' && oldNodeId !== nodeId && view.nodes.get(oldNodeId))
-    locations.unshift(`${formatNodeName(view, oldNodeId)}:${name}`);
+  if (hasTaskData({ has_data, host_folder }) && missing !== 'gone' && oldNodeId !== nodeId && view.nodes.get(oldNodeId))
+    locations.unshift(`${formatNodeName(view, oldNodeId)}:${formatRecordName({ name, host_folder })}`);
   return locations;
 }
 
@@ -283,7 +294,7 @@ function describeOldData(view: StoreView, volume: Volume, nodeId: string, setAsi
   const isOldNodeDown = has_data && oldNodeId !== nodeId && view.nodes.get(oldNodeId)?.status.state === 'down';
   return [
     `The old data stays in ${locations.join(' and ')} until you remove it`,
-    ...(isOldNodeDown
+    ...(isOldNodeDown && !volume.host_folder
       ? [`A task may still write to it on ${formatNodeName(view, oldNodeId)}, so the volume is split`]
       : []),
   ];

@@ -6,9 +6,8 @@
 import type { Millis } from '../../../lib/clock.js';
 import { MEMORY_SAVES_LEVEL } from '../../../model/features/levels.js';
 import { isRunningOrWaitingForPort } from '../../../model/task/readiness.js';
-import { withAnonymousVolumes } from '../../../model/volume/anonymous.js';
 import { isBuiltIn } from '../../../model/volume/built-in.js';
-import { resolveNodeIndependentVolumeName } from '../../../model/volume/names.js';
+import { listRecordMounts } from '../../../model/volume/host-folder.js';
 import { findUnsavedProgram, type MemoryStoreProgram } from '../../../model/volume/write-gaps.js';
 import type { Task, Volume } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
@@ -59,11 +58,9 @@ function listUnsavedWriters(view: StoreView, volume: Volume): { task: Task; prog
     .filter((task) => !task.run && isRunningOrWaitingForPort(task))
     .flatMap((task) => {
       const { container_spec: container } = task.spec;
-      const [program] = withAnonymousVolumes(container.mounts, task.anonymous_volumes)
-        .filter(
-          ({ type, source }) => type === 'volume' && resolveNodeIndependentVolumeName(source, task) === volume.name,
-        )
-        .flatMap((mount) => (policy && findUnsavedProgram(container, mount, policy)) ?? []);
+      const [program] = listRecordMounts(task, volume).flatMap(
+        (mount) => (policy && findUnsavedProgram(container, mount, policy)) ?? [],
+      );
       return program ? { task, program } : [];
     });
 }

@@ -63,7 +63,12 @@ export function decideScheduledBackup(
   /** The volume's past operations, without those that were part of a backup or restore of its whole stack. */
   const ownHistory = volume.history.filter(({ stack }) => stack === '');
   const retryAt = computeBackupRetryTime(ownHistory, volume.backup_status, policy, now);
-  const due = Math.max(Math.min(runAt, retryAt), computeGapEnd(volume.history, now));
+  // A database gets its first base backup with its archive.
+  const firstAt =
+    volume.has_data && !volume.backup_status.archive
+      ? computeFirstBackupTime(volume.history, volume.backup_status)
+      : Infinity;
+  const due = Math.max(Math.min(runAt, retryAt, firstAt), computeGapEnd(volume.history, now));
   if (due > now) return { wait: computeWaitDuration(due, now) };
   if (!volume.has_data) return runAt <= now ? { next: withRunHandled } : {};
   // The run stays due until the node is back, and the nodes have reported which of them have the volume (`survey`).
@@ -75,7 +80,8 @@ export function decideScheduledBackup(
     return { wait: BLOCKED_POLL_INTERVAL };
   if (awaitsServiceStart(view, volume, policy)) return { wait: BLOCKED_POLL_INTERVAL };
   const service = view.services.byName(policy.service);
-  if (service && mayBeConvertingData(service, view)) return { wait: BLOCKED_POLL_INTERVAL };
+  const stopsTasks = [volume, ...companions].some((each) => getBackupMethod(each.policy.backup ?? {}).stopsTasks);
+  if (service && mayBeConvertingData(service, context, stopsTasks)) return { wait: BLOCKED_POLL_INTERVAL };
   const input = { id: newId(), kind: 'backup', automatic: true } as const;
   return { next: withOperation(context, runAt <= now ? withRunHandled : volume, request, input) };
 }
@@ -88,6 +94,21 @@ export function computeGapEnd(history: readonly BackupAttempt[], now: Millis): M
   return last?.kind === 'backup' && last.automatic
     ? computeWaitEnd(parseTime(last.ended_at), limits.backup_gap_ms, now)
     : now;
+}
+
+/**
+ * Returns when to make a backup outside the schedule, since none has the present data: backups have just been turned on,
+ * or a restore has replaced the data. Infinity if such a backup has been tried.
+ */
+export function computeFirstBackupTime(
+  history: readonly BackupAttempt[],
+  { last_good_at, last_turn }: Pick<BackupStatus, 'last_good_at' | 'last_turn'>,
+): Millis {
+  const last = history.findLast(
+    ({ kind, state }) => kind === 'backup' || (kind === 'restore' && state === 'succeeded'),
+  );
+  if (last?.kind === 'backup' || (!last && last_good_at !== '')) return Infinity;
+  return parseTime(last?.ended_at ?? last_turn) + limits.first_backup_delay_ms;
 }
 
 /** Returns when to retry the backup of the last scheduled run, or Infinity for never. */

@@ -36,6 +36,7 @@ async function backUpSetVolumes(run: VolumeOperationRun, options: MultiVolumeBac
   const backup = new MultiVolumeBackup(run, {
     ...options,
     keptSets: { stack, ids: [...stackOperation.kept_sets, id] },
+    precedesUpgrade: stackOperation.precedes_upgrade,
     baseSets: stackOperation.precedes_upgrade ? stackOperation.kept_sets : undefined,
     mayKeep: previous === '' ? undefined : ({ set }) => set?.id === previous,
   });

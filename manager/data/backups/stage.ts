@@ -25,6 +25,7 @@ import type { PullOrCopy } from '../../rules/tasks/pulled-image.js';
 import { createProgressListener, type SingleVolumeRun } from '../volumes/run.js';
 import type { RestoreRequest } from './choice.js';
 import { checkReplayCompleteness, type ReplayCompleteness } from './completeness.js';
+import { buildFolderRestore } from './host-folders.js';
 import { buildBaseBackupLoader, buildDumpLoader, type LoaderBuilder } from './loader.js';
 import { withResticPool } from './pool.js';
 import { createBackupTimeLimit } from './repository.js';
@@ -95,6 +96,10 @@ export function stageBackupInPool(
         signal,
         onProgress: createProgressListener(operationRun),
       });
+      if (volume.host_folder && operation.kind !== 'test') {
+        const folderRestore = buildFolderRestore(operationRun, volume.host_folder, staging);
+        await callNode(restore.node_id, 'folder-stage', folderRestore, { signal });
+      }
       const completeness = requireCompleteness(volume, restore, found, replayed);
       return {
         ...found,

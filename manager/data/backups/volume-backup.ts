@@ -11,6 +11,7 @@ import { resolveOnLossPolicy } from '../../../model/volume/binding.js';
 import { isBuiltIn } from '../../../model/volume/built-in.js';
 import type { BackupSource, RetainedBackupSets, StoredBackup } from '../../../model/volume/calls/backup.js';
 import type { NodeCallResult } from '../../../model/volume/calls/calls.js';
+import { hasTaskData } from '../../../model/volume/host-folder.js';
 import { findBaseForRestorePoint } from '../../../model/volume/restore-point.js';
 import { describeStrayData, formatStrayDataAdvice, listStrayData } from '../../../model/volume/shadows.js';
 import {
@@ -30,6 +31,7 @@ import { createProgressListener } from '../volumes/run.js';
 import type { BarrierCallOptions } from './backup-barrier.js';
 import type { BackupPlan } from './backup-plan.js';
 import type { CapturedCopy } from './freeze-round.js';
+import { checkHostFolder } from './host-folders.js';
 import { getMethodDriver } from './methods.js';
 import {
   checkRepository,
@@ -94,8 +96,9 @@ export class VolumeBackup {
     await this.#storeFirstSnapshot(this.plan.pass, signal);
   }
 
-  checkDataLocation(signal: AbortSignal): Promise<void> {
-    return checkDataLocation(this.run, this.plan.pass.source, this.#callNode, signal);
+  async checkDataLocation(signal: AbortSignal): Promise<void> {
+    await checkHostFolder(this.run, this.#callNode, signal);
+    await checkDataLocation(this.run, this.plan.pass.source, this.#callNode, signal);
   }
 
   /** The only pass of the method `freeze`. */
@@ -239,6 +242,8 @@ export class VolumeBackup {
       ? isSuspectInStackBackup(backup, good, policy)
       : isSuspectBackup(backup, good, volume.backup_status.empty_accepted);
     const last = good.findLast(({ kind }) => kind === backup.kind);
+    // A user may delete any of their own settings.
+    if (!hasTaskData(volume)) return false;
     if (!hasShrunk || !last) return hasShrunk;
     // Default backups may outlast `stack rm --volumes`, and nobody must have to accept the next stack's first one.
     const mayStartEmpty = isBuiltIn(policy) || resolveOnLossPolicy(volume, view.cluster()) === 'empty';
@@ -272,7 +277,9 @@ export class VolumeBackup {
      * true copy. `set` identifies the whole-stack backup that the snapshot is part of.
      */
     const tags = { generation, node: formatNodeName(run.view, nodeId), ...(stack !== '' && { set: { id, stack } }) };
-    const request = { ...pass, ...tags, repository: this.plan.repository, ...(barrier && { onCue: true }) };
+    const folder = run.volume.host_folder?.path;
+    const source = pass.source.kind === 'files' && folder !== undefined ? { ...pass.source, folder } : pass.source;
+    const request = { ...pass, ...tags, source, repository: this.plan.repository, ...(barrier && { onCue: true }) };
     this.#lastPassResult = await this.#callNode(nodeId, 'backup-store', request, {
       ...barrier,
       signal,
@@ -308,7 +315,7 @@ async function checkDataLocation(
   const { name, node_id: nodeId } = volume;
   /** The tasks on the volume's true copy, without one-off tasks (`swarm run`) and jobs. */
   const tasks = listTasksOnTrueCopy(view, volume).filter((task) => !task.run && task.job_iteration === null);
-  if (tasks.length === 0) return;
+  if (tasks.length === 0 || volume.host_folder) return;
   const services = [...new Set(tasks.map(({ service_name }) => service_name))];
   const isInSameSet = ({ name: other }: { name: string }): boolean =>
     kind === 'files' && [...view.volumes.byName(other)].some(({ stacks }) => stacks.includes(operation.stack));

@@ -54,6 +54,11 @@ export class HostPathSurveyor extends KeyedLoop<LoopOptions & { callNode: CallNo
       else if (old.spec_version?.index !== event.object.spec_version?.index) this.enqueue(ONLY_KEY);
     },
     service: () => this.#hasHostPaths && this.#pollSoon(),
+    volume: (event) => {
+      const { host_folder, generation, node_id } = event.object;
+      // A restore has created or filled the path.
+      if (host_folder && event.action === 'update' && event.old.generation !== generation) this.#markStale(node_id);
+    },
     stack_revision: () => this.#hasHostPaths && this.#pollSoon(),
     task: (event) => {
       const task = event.object;

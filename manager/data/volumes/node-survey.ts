@@ -44,6 +44,7 @@ export function buildSurveyQuery(
 /** Whether the node has a true copy that a service needs, but that no running task has mounted. */
 export const isIdleTrueCopyOn = (view: StoreView, volume: Volume, nodeId: string): boolean =>
   volume.node_id === nodeId &&
+  !volume.host_folder &&
   volume.in_use &&
   volume.has_data &&
   hasBoundServices(volume) &&
@@ -68,6 +69,7 @@ export function buildAnswerWrites(
 ): StoreChange[] | undefined {
   const { nodeId, found } = answer;
   const records = [...view.volumes.byName(name)];
+  if (records.some(({ host_folder }) => host_folder)) return [];
   // While a survey of all nodes is under way (as after the managers were restored from a backup), that survey decides.
   if (records.some(({ survey, awaited_nodes }) => survey === 'after_recovery' || awaited_nodes.length > 0)) return [];
   const isKnownOnNode = (volume: Volume): boolean =>

@@ -92,7 +92,9 @@ export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: SurveyNodeFunct
    */
   async #surveyAndApply(nodeId: string, scansStaleCopies: boolean): Promise<boolean> {
     const { store, clock, ask } = this.options;
-    const queried = new Map([...store.view.volumes.values()].map((volume) => [volume.id, volume]));
+    const queried = new Map(
+      [...store.view.volumes.values()].filter(({ host_folder }) => !host_folder).map((volume) => [volume.id, volume]),
+    );
     const query = buildSurveyQuery([...queried.values()], nodeId, { reads: scansStaleCopies });
     const answer = await this.#updateMarks(await ask(nodeId, query, this.jobs.signal), [...queried.values()]);
     const outdated = new Set<string>();

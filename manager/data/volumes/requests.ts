@@ -15,6 +15,7 @@ import {
   withoutTrueCopy,
   withTrueCopy,
 } from '../../../model/volume/copies.js';
+import { ensureEngineVolume } from '../../../model/volume/host-folder.js';
 import { isSameCopy } from '../../../model/volume/marks.js';
 import { getBackupMethod } from '../../../model/volume/methods/table.js';
 import type { PreviewReplacementRequest } from '../../../proto/gen/swarm/v1/PreviewReplacementRequest.js';
@@ -107,6 +108,7 @@ export class VolumeApi {
   async use({ ref, node, force }: UseVolumeRequest, signal: AbortSignal): Promise<Volume> {
     const nodeId = node === '' ? '' : resolveNode(this.#store.view, node).id;
     const named = resolveChosenRecord(this.#store.view, ref, nodeId);
+    ensureEngineVolume(named);
     const group = [named, ...listChosenCompanions(this.#store.view, named, nodeId)];
     const check = (view: StoreView, volume: Volume): void => {
       checkChoice(view, volume, nodeId);
@@ -224,7 +226,7 @@ export class VolumeApi {
   async noteCopy({ name, node }: VolumeOnNode, signal: AbortSignal): Promise<void> {
     const { id: nodeId } = resolveNode(this.#store.view, node);
     const initial = findRecordForCopy(this.#store.view, name, nodeId);
-    if (!initial) return;
+    if (!initial || initial.host_folder) return;
     const mark = await this.#markCopy(initial, nodeId, signal);
     await this.#store.update((view) => {
       const volume = this.#getRecord(initial.id);
@@ -266,6 +268,7 @@ export class VolumeApi {
     const denial = explainVolumeCopyDenial(view, name);
     if (denial) throw swarmError('VOLUME_CLOSED', { name, why: denial });
     const owner = findCopyOwner(view, name, nodeId);
+    if (owner) ensureEngineVolume(owner.volume);
     if (owner) ensureVolumeAllows(view, owner.volume, owner.copy ? 'removal of a copy' : 'removal of the true copy');
     const why = force ? undefined : (explainCopyNeeded(view, owner) ?? (await this.#recheckCopyNeeded(owner, signal)));
     if (why !== undefined) throw swarmError('VOLUME_NEEDED', { name, node: formatNodeName(view, nodeId), why });

@@ -142,6 +142,7 @@ const hasAvailabilityChanged = (event: EventOf<'node'>): boolean =>
  * work on its data currently forbids changes to its record.
  */
 function getQueueKey(view: StoreView, volume: Volume): string | undefined {
+  if (volume.host_folder) return undefined;
   if (volume.survey !== 'done') return DUE_KEY;
   return volume.in_use || !volumeAllows(view, volume, 'change of records') ? undefined : UNUSED_KEY;
 }

@@ -9,7 +9,7 @@
  * - Watches: tasks and services with local volumes; volumes; nodes that go down, come back or are removed; the
  *   end of revisions and tombstones.
  * - Writes: volumes.
- * - Never: changes which node's copy is the true copy for one of a record's `services`.
+ * - Never: touches the record of a host folder (folder-tracker.ts), or changes which node's copy is the true copy for one of a record's `services`.
  */
 import { formatRfc3339 } from '../../../lib/clock.js';
 import { STACK_LABEL } from '../../../model/labels.js';
@@ -30,6 +30,7 @@ export class VolumeTracker extends KeyedLoop {
   protected override readonly concurrency = CONCURRENT_KEYS;
 
   protected async reconcile(name: string): Promise<void> {
+    if ([...this.options.store.view.volumes.byName(name)].some(({ host_folder }) => host_folder)) return;
     await this.options.store.update((view) =>
       fitTransaction(reconcileVolumeRecords(view, name, formatRfc3339(this.options.clock.now()))),
     );

@@ -11,7 +11,7 @@ import { isTaskUp } from '../../../model/service/canary.js';
 import { isJob } from '../../../model/service/mode.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import { isWalReceiver } from '../../../model/volume/archive.js';
-import { listVolumesUsedByTask } from '../../../model/volume/binding.js';
+import { formatRecordName, listRecordsUsedByTask } from '../../../model/volume/host-folder.js';
 import { getDataNodeId } from '../../../model/volume/sharing.js';
 import { isStandby } from '../../../model/volume/standby.js';
 import type { ServiceDowntime } from '../../../proto/gen/swarm/v1/ServiceDowntime.js';
@@ -128,13 +128,14 @@ export function predictVolumeDowntimes(
   { isForced = false, reason = action }: { isForced?: boolean | undefined; reason?: DisruptionReason['code'] } = {},
 ): ServiceDowntime[] {
   const findVolume = (task: Task): Volume | undefined =>
-    listVolumesUsedByTask({ ...task, node_id: getDataNodeId(task) }, view).find((used) =>
+    listRecordsUsedByTask({ ...task, node_id: getDataNodeId(task) }, view).find((used) =>
       volumes.some(({ id }) => id === used.id),
     );
   const tasks = [...new Set(volumes.flatMap(({ name }) => [...view.tasks.byVolume(name)]))].filter(findVolume);
   const downtimes = [...Map.groupBy(tasks, ({ service_id }) => service_id)].flatMap(([id, [task]]) => {
     const service = view.services.get(id);
-    const exclusion = { code: reason, subject: (task && findVolume(task)?.name) ?? '' };
+    const volume = task && findVolume(task);
+    const exclusion = { code: reason, subject: volume ? formatRecordName(volume) : '' };
     return service ? predictDowntime(view, service, action, tasks, { exclusion, isForced }) : [];
   });
   return completeDowntimes(view, downtimes);

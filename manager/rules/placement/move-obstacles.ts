@@ -5,6 +5,7 @@
 import { SwarmError } from '../../../lib/errors.js';
 import type { UnavailableMember } from '../../../model/disruption/availability.js';
 import { describeMemberWait, isMemberBroken } from '../../../model/disruption/member-wait.js';
+import { ensureEngineVolume } from '../../../model/volume/host-folder.js';
 import type { Volume } from '../../../proto/types.js';
 import { decideStop } from '../disruption/budget.js';
 import { listTasksOnTrueCopy } from '../volumes/find.js';
@@ -36,6 +37,7 @@ export function findMoveObstacle(moment: StoreMoment, volumes: readonly Volume[]
  * then suggests setting a deadline, but a deadline would stop the task without waiting, and risk the quorum.
  */
 export function decideRequestedMove(moment: StoreMoment, volume: Volume, nodeId: string): MoveDecision {
+  ensureEngineVolume(volume);
   try {
     return decideMove(moment.view, volume, nodeId);
   } catch (error) {

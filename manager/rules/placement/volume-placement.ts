@@ -11,7 +11,7 @@ import { listHostBinds } from '../../../model/host-paths/binds.js';
 import type { TaskError } from '../../../model/reasons.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
-import { listVolumeBindings, listVolumesUsedByTask } from '../../../model/volume/binding.js';
+import { listVolumeBindings } from '../../../model/volume/binding.js';
 import {
   findCopyOnNode,
   isForkedCopy,
@@ -20,7 +20,8 @@ import {
   withCopy,
   withTrueCopy,
 } from '../../../model/volume/copies.js';
-import { listNodeIndependentVolumeNames, writesToVolume } from '../../../model/volume/names.js';
+import { listFolderRecords, listRecordNames, listRecordsUsedByTask } from '../../../model/volume/host-folder.js';
+import { writesToVolume } from '../../../model/volume/names.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import type { Node, Service, Task, Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
@@ -37,6 +38,7 @@ import {
   listWriterNodes,
   type LocatedVolumeNeed,
 } from '../volumes/needs.js';
+import { findUpgradePause } from '../volumes/upgrade-pause.js';
 import {
   createOtherCopyError,
   createHoldWaitError,
@@ -74,7 +76,7 @@ export class VolumePlacement {
   readonly #view: StoreView;
   readonly #task: Task;
   readonly #service: Service | undefined;
-  /** The names of the task's local volumes that depend neither on the node nor on the task id. */
+  /** The names of the task's host folders, and of its local volumes that depend neither on the node nor on the task. */
   readonly #names: readonly string[];
   readonly #bindings: readonly VolumeBinding[];
 
@@ -82,7 +84,7 @@ export class VolumePlacement {
     this.#view = view;
     this.#task = task;
     this.#service = view.services.get(task.service_id);
-    this.#names = listNodeIndependentVolumeNames(task);
+    this.#names = listRecordNames(task);
     const needs = this.#service ? listVolumeNeeds(task, this.#service, view) : [];
     this.#bindings = needs
       .filter(isVolumeLocated)
@@ -107,7 +109,12 @@ export class VolumePlacement {
     const onOwnCopy = unbound.flatMap(
       (name) => findHeldVolume(this.#view, name, assignedNodeId || lastDataNodeId) ?? [],
     );
-    return this.volumes.find(({ hold }) => hold) ?? onOwnCopy[0];
+    const folders = listFolderRecords(this.#task, this.#view).filter(({ services }) =>
+      services.includes(this.#task.service_name),
+    );
+    return (
+      [...this.volumes, ...folders].find(({ hold }) => hold) ?? onOwnCopy[0] ?? findUpgradePause(this.#view, this.#task)
+    );
   }
   /** Whether the volume records affect the choice of the task's node at all. */
   get constrainsPlacement(): boolean {
@@ -259,7 +266,7 @@ export class VolumePlacement {
       from: binding.volume,
       to: this.#withAssignment(binding, nodeId, now),
     }));
-    const used = listVolumesUsedByTask({ ...this.#task, node_id: nodeId }, this.#view);
+    const used = listRecordsUsedByTask({ ...this.#task, node_id: nodeId }, this.#view);
     const others = used.filter((volume) => !this.volumes.includes(volume));
     return [...boundWrites, ...others.map((volume) => ({ from: volume, to: volume }))];
   }

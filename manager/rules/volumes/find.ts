@@ -5,7 +5,9 @@
 import { swarmError } from '../../../lib/errors.js';
 import { formatShortList } from '../../../lib/short-list.js';
 import { suggestName } from '../../../lib/suggestion.js';
+import { cleanPath } from '../../../model/host-paths/entries.js';
 import { hasStarted, isAtLeast, isTerminal } from '../../../model/task/state.js';
+import { formatFolderRecordName } from '../../../model/volume/host-folder.js';
 import { selectIntendedVolumes, createNodeNameLookup, formatVolumeRef } from '../../../model/volume/refs.js';
 import type { Service, Task, Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
@@ -13,15 +15,16 @@ import { getNodeName, resolveNode } from '../objects/resolve.js';
 import { mountsVolume } from './stored-mounts.js';
 
 /**
- * Finds a volume by its name, its id, NODE:NAME, or :ID (see `formatExactVolumeRef`). If several records have the name,
+ * Finds a volume by its name or host path, its id, NODE:NAME, or :ID (see `formatExactVolumeRef`). If several records have the name,
  * `selectIntendedVolumes` keeps those that a user most likely means. Throws NOT_FOUND and VOLUME_AMBIGUOUS.
  */
 export function resolveVolume(view: StoreView, ref: string): Volume {
   // If a name has several records, one of them has that name as its id. Only the form :ID is sure to find that record.
   const exact = ref.startsWith(':') ? view.volumes.get(ref.slice(1)) : undefined;
   if (exact) return exact;
-  const colonIndex = ref.indexOf(':');
-  const name = ref.slice(colonIndex + 1);
+  const colonIndex = ref.startsWith('/') ? -1 : ref.indexOf(':');
+  const given = ref.slice(colonIndex + 1);
+  const name = given.startsWith('/') ? formatFolderRecordName(cleanPath(given)) : given;
   const nodeId = colonIndex > 0 ? resolveNode(view, ref.slice(0, colonIndex)).id : undefined;
   const named = [...view.volumes.byName(name)].filter(({ node_id }) => nodeId === undefined || node_id === nodeId);
   const found = selectIntendedVolumes(named);

@@ -23,6 +23,7 @@ import { isJob } from '../../../model/service/mode.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
 import { isDesiredToRun, occupiesNode } from '../../../model/task/state.js';
 import { listVolumeBindings } from '../../../model/volume/binding.js';
+import { listEnclosingRecordNames } from '../../../model/volume/host-folder.js';
 import type { MountingTask } from '../../../model/volume/names.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import type { HostPath, Node, Service, Task } from '../../../proto/types.js';
@@ -171,7 +172,12 @@ export class HostPathPlacement {
   #findDataRequirement({ path, writes }: HostBind, service: Service): Pick<PathRequirement, 'needs' | 'nodesWithPath'> {
     const view = this.#view;
     const homes = listDirectoryWriters(view, locateHostPath(path)).filter(({ home }) => home === 'current');
+    const records = listEnclosingRecordNames(path).flatMap((name) => [...view.volumes.byName(name)]);
     const listHomes = (owner: Service): Node[] => {
+      const restored = records
+        .filter(({ host_folder }) => host_folder?.arriving_services.includes(owner.spec.name))
+        .flatMap(({ node_id }) => view.nodes.get(node_id) ?? []);
+      if (restored.length > 0) return restored;
       const stored = homes.flatMap((home) => (home.service === owner.spec.name && view.nodes.get(home.node_id)) || []);
       return stored.length > 0 ? stored : [findCurrentNode(view, owner, path) ?? []].flat();
     };

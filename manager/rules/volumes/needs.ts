@@ -17,6 +17,7 @@ import {
   type VolumeBinding,
 } from '../../../model/volume/binding.js';
 import { findCopyOnNode, hasReplacedCopyOnNode } from '../../../model/volume/copies.js';
+import { writesToRecord } from '../../../model/volume/host-folder.js';
 import { resolveNodeIndependentVolumeName, writesToVolume, type MountingTask } from '../../../model/volume/names.js';
 import { listNamedVolumeSources } from '../../../model/volume/policy.js';
 import { listNodesToFollow } from '../../../model/volume/readers.js';
@@ -121,7 +122,7 @@ export function mayTakeCopy(volume: Volume, nodeId: string, service: Service, vi
  * that only reads.
  */
 export const staysDuringHold = (task: Task, volume: Volume): boolean =>
-  task.run !== null && !isRelocating(volume) && !writesToVolume(task, volume.name);
+  task.run !== null && !isRelocating(volume) && !writesToRecord(task, volume);
 
 /** Whether both tasks write to the volume, so that they must not run on one copy at the same time. */
 export const bothWrite = (a: MountingTask, b: MountingTask, name: string): boolean =>

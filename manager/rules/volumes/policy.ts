@@ -3,9 +3,14 @@
  * from the policies of the services that mount it, and of their stacks. Pure.
  */
 import { STACK_LABEL } from '../../../model/labels.js';
-import { listAnonymousVolumeNames, listLocalVolumes } from '../../../model/service/local-volumes.js';
+import { listLocalVolumes } from '../../../model/service/local-volumes.js';
 import { isJob } from '../../../model/service/mode.js';
-import { buildInheritedPolicy, findStackBackupPolicy, resolveStackBackup } from '../../../model/stack/backup.js';
+import {
+  isExcludedTarget,
+  buildInheritedPolicy,
+  findStackBackupPolicy,
+  resolveStackBackup,
+} from '../../../model/stack/backup.js';
 import { mergeAutoRestoreSettings } from '../../../model/volume/auto-restore.js';
 import { isSharedBy, resolveSharing } from '../../../model/volume/binding.js';
 import { isBuiltIn } from '../../../model/volume/built-in.js';
@@ -76,7 +81,8 @@ function listCoverings(
   const writers = consumers.filter(({ sample }) => writesToVolume(sample, name));
   const coverings = (writers.length > 0 ? writers : consumers).flatMap(({ service: { spec }, sample }) => {
     const policy = resolveStackBackup(spec, view.cluster());
-    const isCovered = [...listLocalVolumes(spec.task_template), ...listAnonymousVolumeNames(sample)].some(
+    const anonymous = sample.anonymous_volumes?.filter(({ target }) => !isExcludedTarget(spec, target)) ?? [];
+    const isCovered = [...listLocalVolumes(spec.task_template), ...anonymous.map((volume) => volume.name)].some(
       (source) => !policy?.excluded.includes(source) && resolveNodeIndependentVolumeName(source, sample) === name,
     );
     return policy && isCovered ? { spec, policy } : [];

@@ -24,6 +24,7 @@ import { isBeingMoved } from '../../../model/volume/activity.js';
 import { keepsAnonymousVolume } from '../../../model/volume/anonymous.js';
 import { resolveOnLossPolicy, listVolumesUsedByTask } from '../../../model/volume/binding.js';
 import { hasReplacedCopyOnNode } from '../../../model/volume/copies.js';
+import { listRecordsUsedByTask } from '../../../model/volume/host-folder.js';
 import { isNamedBySlot, listNodeIndependentVolumeNames, type MountingTask } from '../../../model/volume/names.js';
 import type { Service, Task, Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
@@ -47,7 +48,7 @@ export function findVolumeStopReason(task: Task, service: Service, view: StoreVi
     .find((need) => isOnWrongCopy(task, need));
   if (wrongCopy) return createReplacedCopyError(wrongCopy.volume);
   const canBeStoppedByHold = task.job_iteration === null && mayHaveContainer(task, view);
-  const heldVolume = canBeStoppedByHold ? listVolumesUsedByTask(task, view).find(({ hold }) => hold) : undefined;
+  const heldVolume = canBeStoppedByHold ? listRecordsUsedByTask(task, view).find(({ hold }) => hold) : undefined;
   return heldVolume && createHoldStopError(heldVolume);
 }
 

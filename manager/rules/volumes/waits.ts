@@ -19,13 +19,18 @@ import type { StoreView } from '../../store/types.js';
 import { formatStoredVolumeRef, formatNodeName } from './find.js';
 import { adviseOnSplitCopy } from './split-advice.js';
 
+const formatSubject = ({ name, host_folder }: Volume): string => host_folder?.path ?? `volume ${name}`;
+
 export const createHoldStopError = (volume: Volume): TaskError => ({
-  err: `stopped for ${describeCurrentOperation(volume)} of volume ${volume.name}`,
+  err: `stopped for ${describeCurrentOperation(volume)} of ${formatSubject(volume)}`,
   reason_code: 'volume_held',
 });
 
 export const createHoldWaitError = (volume: Volume): TaskError => ({
-  err: `waiting for ${describeCurrentOperation(volume)} of volume ${volume.name}`,
+  err:
+    volume.upgrade_pause && !volume.hold
+      ? 'waiting for the new version, since the backup before the upgrade would lack its writes'
+      : `waiting for ${describeCurrentOperation(volume)} of ${formatSubject(volume)}`,
   reason_code: 'volume_held',
 });
 

@@ -1,7 +1,7 @@
 /** Keeps `write_gap` in a volume's record, so that the age of its backups can be told from the record alone. Pure. */
-import { withAnonymousVolumes } from '../../../model/volume/anonymous.js';
 import { isServiceBoundTo } from '../../../model/volume/copies.js';
-import { resolveNodeIndependentVolumeName, type MountingTask } from '../../../model/volume/names.js';
+import { listRecordMounts } from '../../../model/volume/host-folder.js';
+import { type MountingTask } from '../../../model/volume/names.js';
 import { findWriteGap } from '../../../model/volume/write-gaps.js';
 import type { Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
@@ -18,7 +18,7 @@ export function withWriteGap(
   consumers: readonly VolumeConsumer[],
   now: string,
 ): Volume {
-  const { name, policy, backup_status: status } = volume;
+  const { policy, backup_status: status } = volume;
   const { backup } = policy;
   if (!backup || !volume.in_use) return volume;
   const writers: MountingTask[] = [
@@ -27,9 +27,7 @@ export function withWriteGap(
   ];
   const [cause] = writers.flatMap((task) => {
     const { container_spec: container } = task.spec;
-    return withAnonymousVolumes(container.mounts, task.anonymous_volumes)
-      .filter(({ type, source }) => type === 'volume' && resolveNodeIndependentVolumeName(source, task) === name)
-      .flatMap((mount) => findWriteGap(container, mount, backup) ?? []);
+    return listRecordMounts(task, volume).flatMap((mount) => findWriteGap(container, mount, backup) ?? []);
   });
   const { write_gap: gap } = status;
   const write_gap = cause ? { cause, ended_at: '' } : gap && { ...gap, ended_at: gap.ended_at || now };

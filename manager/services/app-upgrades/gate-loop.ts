@@ -1,12 +1,13 @@
 /**
  * The leader's loop that takes app upgrades through their gates. Its keys are the names of stacks.
  *
- * - Owns: the gates of revisions and services; the `upgrade_sets` of a stack.
+ * - Owns: the gates of revisions and services; the `upgrade_sets` of a stack; the end of a volume's `upgrade_pause`.
  * - Watches: revisions and services with a closed gate; the backup records of stacks; the end of a first start.
  * - Writes: the backup and the rehearsal before an upgrade. If one fails, the end of the deploy, or the service's former
  *   specification.
  * - Never: restores anything but a rehearsal's copy.
  */
+import type { Millis } from '../../../lib/clock.js';
 import { isRevisionHeldAtGate, isServiceHeldAtGate } from '../../../model/app-upgrade/state.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { parseRehearsalStackName } from '../../../model/stack/backup.js';
@@ -16,9 +17,13 @@ import type { StoreEventHandlers } from '../../store/watches.js';
 import { generateOperationId } from '../backup-sets/record.js';
 import { STARTUP_DELAY } from '../backup-sets/set-loop.js';
 import { decideUpgradeGates } from './decide.js';
+import { endUpgradePauses, listPausedVolumes } from './pause.js';
 
 /** A rehearsal runs in the backup record of the stack's copy. */
 const listAffectedStacks = (recordId: string): string[] => [recordId, parseRehearsalStackName(recordId) ?? []].flat();
+
+/** A pause is short, and many kinds of events can end it. */
+const PAUSE_POLL_INTERVAL: Millis = 500;
 
 export class UpgradeGateLoop extends KeyedLoop {
   readonly name = 'upgrade-gates';
@@ -30,6 +35,9 @@ export class UpgradeGateLoop extends KeyedLoop {
       if (changes.length > 0) this.enqueue(stack);
       return changes;
     });
+    if (listPausedVolumes(store.view, stack).length === 0) return;
+    await store.update((view) => endUpgradePauses({ view, now: clock.now() }, stack));
+    this.enqueueAfter(stack, PAUSE_POLL_INTERVAL);
   }
 
   /** A stack whose backups begin with its upgrade has no backup record yet. A rehearsal's copy may have nothing else. */
@@ -42,6 +50,7 @@ export class UpgradeGateLoop extends KeyedLoop {
 
   protected readonly watches: StoreEventHandlers = {
     stack_backup: ({ object }) => listAffectedStacks(object.id).forEach((stack) => this.enqueue(stack)),
+    volume: ({ object: { upgrade_pause: pause } }) => pause && this.enqueue(pause.stack),
     stack_revision: ({ object }) => isRevisionHeldAtGate(object) && this.enqueue(object.stack),
     task: (event) => {
       if (!isInFirstStart(event.action === 'update' ? event.old : event.object)) return;

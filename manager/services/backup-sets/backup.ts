@@ -20,11 +20,13 @@ import { listRetainedUpgradeSets } from '../../../model/app-upgrade/sets.js';
 import { isRevisionHeldAtGate } from '../../../model/app-upgrade/state.js';
 import { isRevisionInProgress } from '../../../model/revision/stack-history.js';
 import { formatBackupSetRepositoryId, getBackupSetRetention } from '../../../model/stack/backup.js';
-import { formatMissingVolumes, isPartialSet } from '../../../model/stack/partial-set.js';
+import { listUncoveredData } from '../../../model/stack/folder-coverage.js';
+import { lacksVolumes, formatMissingVolumes, isPartialSet } from '../../../model/stack/partial-set.js';
 import { isDefaultBackup } from '../../../model/volume/activity.js';
 import { volumeAllows } from '../../../model/volume/arbiter.js';
 import { isBuiltIn } from '../../../model/volume/built-in.js';
 import type { ResticRepository } from '../../../model/volume/calls/backup.js';
+import { formatRecordName } from '../../../model/volume/host-folder.js';
 import { formatRepositoryFolder } from '../../../model/volume/repository.js';
 import { makeBackupSet } from '../../../proto/stack-backup-objects.js';
 import type {
@@ -50,8 +52,10 @@ import {
   withSuspectBackup,
   withUnchangedData,
 } from '../../data/backups/repository.js';
+import { withDatasets } from '../../rules/datasets/view.js';
 import { getClusterLevel } from '../../rules/objects/levels.js';
 import { formatNodeName } from '../../rules/volumes/find.js';
+import { reconcileFolderRecords } from '../../rules/volumes/folder-records.js';
 import { buildVolumeUpdate, withOperation } from '../../rules/volumes/operation.js';
 import { listStackServices } from '../deploys/stack.js';
 import { collectImages, packArtifacts } from './artifacts.js';
@@ -157,6 +161,9 @@ async function startVolumeBackups(execution: StackOperationRun): Promise<BackupS
     limits.set_deploy_wait_ms,
   );
   await recordFirstWrites(execution, listStackServices(view, stack));
+  await execution.advance(() => ({
+    changes: reconcileFolderRecords(view, formatRfc3339(execution.context.now), stack),
+  }));
   await execution.waitUntil(
     everyVolume((volume) => !volumeAllows(view, volume, request) || canBackUp(view, withBackupSetPolicy(view, volume))),
     limits.archive_patience_ms,
@@ -194,7 +201,7 @@ async function startVolumeBackups(execution: StackOperationRun): Promise<BackupS
       return {
         operation: {
           phase: 'copying',
-          set: { ...set, missing_volumes: missing },
+          set: { ...set, missing_volumes: missing, uncovered: listUncoveredData(withDatasets(view), stack) },
           volumes,
           kept_sets: [...new Set(keptSets.flatMap((kept) => [kept.id, ...kept.base_sets]))],
         },
@@ -236,7 +243,7 @@ function findInconsistency(execution: StackOperationRun, result: VolumeOperation
   const { volumes, set } = execution.operation;
   const planned = [...volumes, ...set.missing_volumes];
   const added = listBackupSetVolumes(view, stack).find((volume) => !planned.some(({ id }) => id === volume.id));
-  if (added) return `the volume ${added.name} has got its first data meanwhile`;
+  if (added) return `the volume ${formatRecordName(added)} has got its first data meanwhile`;
   if (result?.round === 'unchanged' && !isAsInLastSet(execution, volumes)) return 'the stack has changed meanwhile';
   // Check whether the stack's services were changed after the data was captured, since their code may then not match
   // the data. The capture time is `result.moment`, or the beginning of the backup if it includes a database dump.
@@ -325,13 +332,13 @@ async function storeSet(
   const [summary, moment] = [{ snapshot: set.id, bytes: set.bytes }, parseTime(set.time)];
   const withResult = (status: BackupStatus): BackupStatus => {
     if (set.suspect) return withSuspectBackup(status, summary, moment);
-    if (isPartialSet(set)) return { ...status, failure: '', given_up: '', suspect: null, content_id: '' };
+    if (lacksVolumes(set)) return { ...status, failure: '', given_up: '', suspect: null, content_id: '' };
     // A set that lacks an image must not keep later sets from being made.
     const holder_ids = repositories.flatMap(({ held }) => held?.nodeId ?? []).sort();
     return { ...withGoodBackup(status, summary, moment, warnings.length > 0 ? '' : contentId), holder_ids };
   };
   await execution.advance(() => ({
-    record: { status: withResult(execution.record.status), partial_set: isPartialSet(set) ? set : null },
+    record: { status: withResult(execution.record.status), partial_set: lacksVolumes(set) ? set : null },
     operation: {
       set,
       progress: null,

@@ -10,6 +10,14 @@ import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import type { Service } from '../../../proto/types.js';
 import { isNodeUp } from '../../data/backups/nodes.js';
 import { findHostPaths } from '../../data/host-paths/find.js';
+import type { RestoredVolumePlacement } from './plan-volumes.js';
+import { findFolderEntry } from './restore-folders.js';
+
+interface RestoredServices {
+  stack: string;
+  services: readonly Service[];
+  volumes?: readonly RestoredVolumePlacement[];
+}
 
 /**
  * Throws STACK_RESTORE_IMPOSSIBLE if one of the host paths exists on no node that is up. If a node that is up has not
@@ -17,7 +25,7 @@ import { findHostPaths } from '../../data/host-paths/find.js';
  */
 export async function checkBindSources(
   options: Parameters<typeof findHostPaths>[0],
-  { stack, services }: { stack: string; services: readonly Service[] },
+  { stack, services, volumes = [] }: RestoredServices,
   signal: AbortSignal,
 ): Promise<void> {
   /**
@@ -27,8 +35,11 @@ export async function checkBindSources(
   const binds = services
     .filter((service) => !shouldHaveNoTasks(service) && !service.run_skipped)
     .flatMap(({ spec }) => listHostBinds(buildFirstSlotTask(spec)));
-  /** Leaves out sources that the mount itself creates, and system paths. */
-  const paths = [...new Set(binds.flatMap(({ path, creates }) => (creates ? [] : path)))].filter(isUserPath);
+  const entries = volumes.map(({ source }) => source);
+  /** Leaves out sources that the mount itself creates or that the set has, and system paths. */
+  const paths = [...new Set(binds.flatMap(({ path, creates }) => (creates ? [] : path)))].filter(
+    (path) => isUserPath(path) && !findFolderEntry(entries, path),
+  );
   if (paths.length === 0) return;
   const pathSearch = await findHostPaths(options, { paths }, signal);
   const isAnyUp = (nodeIds: string[]): boolean => nodeIds.some((id) => isNodeUp(options.store.view, id));

@@ -57,6 +57,7 @@ export const toBackupSetTags = ({
   ancestors,
   fork_times,
   missing_volumes,
+  uncovered,
   base_sets,
 }: BackupSet): BackupSetTags => ({
   ...{ id, stack, time, release },
@@ -67,10 +68,25 @@ export const toBackupSetTags = ({
     .map((fork) => fork.join('@'))
     .join('+'),
   ...(missing_volumes.length > 0 && { missing: missing_volumes.map((volume) => volume.id).join('+') }),
+  ...(uncovered.length > 0 && {
+    uncovered: uncovered.map((data) => Buffer.from(data.id).toString('base64url')).join('+'),
+  }),
   ...(base_sets.length > 0 && { bases: base_sets.join('+') }),
 });
 
 const parseCountTag = (tag = ''): number => (/^\d{1,15}$/.test(tag) ? Number(tag) : 0);
+
+/** Paths may have any character, so they are encoded. */
+const parseUncoveredTag = (tag = ''): BackupSet['uncovered'] =>
+  tag
+    .split('+')
+    .filter(Boolean)
+    .map((encoded) => ({
+      id: Buffer.from(encoded, 'base64url').toString(),
+      reason: '',
+      backup_time: '',
+      is_skipped: false,
+    }));
 
 const parseForkTimes = (tag: string): BackupSet['fork_times'] =>
   Object.fromEntries([...tag.matchAll(/([^+@]+)@([^+]+)/g)].map(([, cluster = '', time = '']) => [cluster, time]));
@@ -106,6 +122,7 @@ export async function listBackupSetsInRepository(
         .split('+')
         .filter(Boolean)
         .map((id) => ({ id, reason: '', backup_time: '', is_skipped: false })),
+      uncovered: parseUncoveredTag(tags['uncovered']),
       base_sets: (tags['bases'] ?? '').split('+').filter(Boolean),
     };
   });

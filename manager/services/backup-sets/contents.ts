@@ -50,9 +50,9 @@ export const listBackupSetVolumes = (view: StoreView, stack: string): Volume[] =
 /** Returns the volume's entry in a backup set. Its backup is filled in later. */
 export const toBackupSetVolume = (
   view: StoreView,
-  { id, name, services, policy, anonymous, node_id }: Volume,
+  { id, name, services, policy, anonymous, host_folder, node_id }: Volume,
 ): SetVolume => ({
-  ...{ id, name, services, policy, anonymous },
+  ...{ id, name, services, policy, anonymous, host_folder },
   node: formatNodeName(view, node_id),
   backup: makeBackupChoice(),
   bytes: 0,

@@ -28,6 +28,7 @@ import type {
   VolumePolicy,
 } from '../../../proto/types.js';
 import { findWithholdReason, type BindKinds } from './copy-binds.js';
+import { isCopiedFolder, withFoldersAsVolumes } from './restore-folders.js';
 
 type Labels = Record<string, string>;
 
@@ -73,7 +74,7 @@ class ManifestCopier {
   readonly #binds: BindKinds;
 
   constructor(original: SetManifest, name: string, allowsEgress: boolean, binds: BindKinds) {
-    this.#original = original;
+    this.#original = withFoldersAsVolumes(original);
     this.#name = name;
     this.#allowsEgress = allowsEgress;
     this.#binds = binds;
@@ -98,7 +99,9 @@ class ManifestCopier {
         .map((secret) => ({ ...secret, spec: this.#copySpec(secret.spec) }))
         .concat(secrets.filter(isVariableSecret)),
       configs: configs.map((config) => ({ ...config, spec: this.#copySpec(config.spec) })),
-      volumes: volumes.map((volume) => this.#copyVolume(volume)),
+      volumes: volumes
+        .filter((volume) => !volume.host_folder || isCopiedFolder(volume))
+        .map((volume) => this.#copyVolume(volume)),
     };
   }
 
@@ -239,6 +242,7 @@ class ManifestCopier {
       id: name,
       name,
       anonymous,
+      host_folder: null,
       services: volume.services.map(this.#rename),
       policy: { ...policy, backup },
     };

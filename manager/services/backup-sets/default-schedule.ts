@@ -1,8 +1,11 @@
 /** What the schedule of default backups has beyond any other. Pure. */
 import { MINUTE, parseTime, type Millis } from '../../../lib/clock.js';
-import { hasChanged, listUses } from '../../../model/dataset/use.js';
+import { hasChanged, listUses, type DataUse } from '../../../model/dataset/use.js';
+import { isHostFolder, resolveDevice } from '../../../model/directories/directory.js';
+import { isWithin } from '../../../model/host-paths/binds.js';
 import { getNodeName } from '../../../model/node/name.js';
 import { isBuiltIn } from '../../../model/volume/built-in.js';
+import { hasTaskData } from '../../../model/volume/host-folder.js';
 import { isSameMessage } from '../../../proto/objects.js';
 import type { BackupStatus, StackBackup, Volume } from '../../../proto/types.js';
 import { isMisplaced, listHolderRequests, supportsDefaultBackups } from '../../data/backups/built-in/holders.js';
@@ -20,9 +23,15 @@ export function hasWrittenData(view: StoreView, stack: string): boolean {
   const changed = listUses(view.datasets.byStack(stack)).filter(hasChanged);
   if (changed.length === 0 && !view.stackBackups.get(stack)) return false;
   return listBackupSetVolumes(view, stack).some(
-    ({ name, backup_status: status }) =>
-      status.last_good_at !== '' || status.restored !== null || changed.some(({ volume }) => volume === name),
+    ({ backup_status: status, ...record }) =>
+      hasTaskData(record) &&
+      (status.last_good_at !== '' || status.restored !== null || changed.some((use) => isUseOfRecord(use, record))),
   );
+}
+
+function isUseOfRecord(use: DataUse, { name, host_folder }: Pick<Volume, 'name' | 'host_folder'>): boolean {
+  const directory = resolveDevice(use);
+  return host_folder ? isHostFolder(directory) && isWithin(directory.path, host_folder.path) : use.volume === name;
 }
 
 /**

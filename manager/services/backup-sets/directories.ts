@@ -10,6 +10,7 @@ import { getConsentCode } from '../../../model/dataset/rebind.js';
 import { getServiceMounts } from '../../../model/dataset/service-mounts.js';
 import { describeLeftData } from '../../../model/dataset/text.js';
 import { hasChanged, listDirectoryUses } from '../../../model/dataset/use.js';
+import { resolveDevice } from '../../../model/directories/directory.js';
 import type { TrackedMount } from '../../../model/directories/write-records.js';
 import { checkAnswered, decodeConsent } from '../../../model/questions/consent.js';
 import { createQuestion, type Question } from '../../../model/questions/question.js';
@@ -21,6 +22,7 @@ import { findSharingProblems } from '../../rules/datasets/sharing-problems.js';
 import { withDatasets } from '../../rules/datasets/view.js';
 import type { Store, StoreView } from '../../store/types.js';
 import { listStackServices } from '../deploys/stack.js';
+import { findFolderEntry } from './restore-folders.js';
 import type { StackRestorePlan } from './restore-plan.js';
 
 /** The texts of the questions are among the warnings. Throws VOLUME_HAS_SERVER, and open questions unless it is a dry run. */
@@ -45,13 +47,17 @@ export async function checkRestoreDirectories(
 
   const moment = { view, now: options.clock.now() };
   const removed = remove_services.filter((name) => !specs.some((spec) => spec.name === name));
-  const restored = new Set(volumes.map(({ record }) => record.name));
+  const entries = volumes.map(({ source }) => source);
+  const isInSet = (mount: TrackedMount): boolean => {
+    const { volume, path } = resolveDevice(mount);
+    return entries.some(({ name }) => name === mount.volume) || (volume === '' && !!findFolderEntry(entries, path));
+  };
   const findings = rebindServices(moment, { specs, remove_services: removed }).findings.filter(
-    (finding) => 'older' in finding || (!test && !copy_name && separatesData(view, finding, restored)),
+    (finding) => 'older' in finding || (!test && !copy_name && separatesData(view, finding, isInSet)),
   );
   // A user who restores a backup set accepts the older data in it, but not that in other directories.
   const questions = findings.flatMap((finding) => {
-    const code = 'older' in finding && restored.has(finding.mount.volume) ? undefined : getConsentCode(view, finding);
+    const code = 'older' in finding && isInSet(finding.mount) ? undefined : getConsentCode(view, finding);
     return code ? createQuestion(code, [finding.spec.name], describeLeftData(moment, finding)) : [];
   });
   if (!dry_run) checkAnswered(questions, decodeConsent(request));
@@ -66,9 +72,9 @@ export async function checkRestoreDirectories(
  * Whether the service leaves data behind while it keeps other data that the restore does not replace, and that may
  * refer to it. A service whose data all returns to the time of the set lacks nothing.
  */
-function separatesData(view: StoreView, finding: LeftData, restored: ReadonlySet<string>): boolean {
+function separatesData(view: StoreView, finding: LeftData, isInSet: (mount: TrackedMount) => boolean): boolean {
   const mounts = getServiceMounts(finding.spec);
-  const isRestored = (mount: TrackedMount): boolean => restored.has(mount.volume) || mounts.isReproducible(mount);
+  const isRestored = (mount: TrackedMount): boolean => isInSet(mount) || mounts.isReproducible(mount);
   const hasPresentData = (mount: TrackedMount): boolean =>
     listDirectoryUses(withDatasets(view), mount).some(
       (use) => !use.is_cache && (hasChanged(use) || mounts.holdsData(use)),

@@ -11,6 +11,7 @@ import { mapConcurrently } from '../../../lib/map-concurrently.js';
 import { formatShortList } from '../../../lib/short-list.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { listFolderMounts, isReproducibleVolume } from '../../../model/project/mounts.js';
+import { findWantedBackupPolicy } from '../../../model/stack/backup.js';
 import { ensureVolumeAllows } from '../../../model/volume/arbiter.js';
 import { findCopyOnNode } from '../../../model/volume/copies.js';
 import { writesToVolume } from '../../../model/volume/names.js';
@@ -39,7 +40,7 @@ function listWritableFolders(services: readonly Service[]): string[] {
         (name) =>
           isReproducibleVolume(buildFirstSlotTask(spec), spec, name) && writesToVolume(buildFirstSlotTask(spec), name),
       )
-      .filter((name) => !spec.stack_backup?.excluded.includes(name)),
+      .filter((name) => !findWantedBackupPolicy(spec)?.excluded.includes(name)),
   );
   return [...new Set(names)];
 }

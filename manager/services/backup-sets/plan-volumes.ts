@@ -10,11 +10,13 @@ import { isSchedulable } from '../../../model/node/schedulable.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import { isServiceBoundTo } from '../../../model/volume/copies.js';
+import { listRecordNames } from '../../../model/volume/host-folder.js';
 import { getDataStoreName } from '../../../model/volume/membership.js';
-import { listNodeIndependentVolumeNames, type MountingTask } from '../../../model/volume/names.js';
+import { type MountingTask } from '../../../model/volume/names.js';
 import { buildSlotTasks } from '../../../model/volume/policy.js';
 import { makeVolume } from '../../../proto/objects.js';
 import type { Node, Service, SetVolume, Task, Volume } from '../../../proto/types.js';
+import { explainOutdatedNode } from '../../data/backups/host-folders.js';
 import { pickBestNode } from '../../data/backups/nodes.js';
 import { findFreeId, formatNodeName } from '../../rules/volumes/find.js';
 import type { StoreView } from '../../store/types.js';
@@ -73,11 +75,17 @@ export function placeRestoredVolumes(
     const mountingServices = services.filter((service) =>
       group.slots.some((slot) => slot.endsWith(` ${getPodName(service)}`)),
     );
-    const hasOtherVolumeOfName = ({ id }: Node): boolean =>
+    const hasNamesake = ({ source: { name }, stored }: (typeof members)[number], { id }: Node): boolean =>
+      placed.some(({ source, nodeId }) => source.name === name && nodeId === id) ||
+      [...view.volumes.byName(name)].some(
+        (other) => other !== stored && other.node_id === id && (other.in_use || !other.host_folder),
+      );
+    // A node's own settings serve as well as those of another.
+    const refusesData = (node: Node): boolean =>
       members.some(
-        ({ source: { name }, stored }) =>
-          placed.some(({ source, nodeId }) => source.name === name && nodeId === id) ||
-          [...view.volumes.byName(name)].some((other) => other !== stored && other.node_id === id),
+        (member) =>
+          explainOutdatedNode(member.source, node) !== undefined ||
+          (member.source.host_folder?.is_written !== false && hasNamesake(member, node)),
       );
     /**
      * The replicated data stores, such as etcd, to which these services belong. Their members (`peers`) should get
@@ -94,9 +102,7 @@ export function placeRestoredVolumes(
         .length;
     const tasks = listBoundTasks(group, mountingServices);
     const node = pickBestNode(
-      nodes.filter(
-        (node) => mountingServices.every((service) => fitsPlacement(node, service)) && !hasOtherVolumeOfName(node),
-      ),
+      nodes.filter((node) => mountingServices.every((service) => fitsPlacement(node, service)) && !refusesData(node)),
       (node) => [
         Number(capacity.explainShortage(node, tasks) !== undefined),
         -members.filter(({ stored }) => stored?.node_id === node.id).length,
@@ -116,6 +122,7 @@ export function placeRestoredVolumes(
       capacity.reserve(node, tasks);
     }
     for (const { source, stored } of members) {
+      if (node && hasNamesake({ source, stored }, node)) continue;
       if (node) placed.push({ source, nodeId: node.id, record: stored ?? createRecord(view, source, placed) });
       else if (source.services.length === 0 && placed.some((other) => other.source.name === source.name))
         unplaced.push(source);
@@ -148,7 +155,7 @@ function groupColocatedVolumes(volumes: readonly SetVolume[], services: readonly
       .filter(({ spec }) => isReplicaCopy || volume.services.includes(spec.name))
       .flatMap((service) =>
         buildSlotTasks(service.spec)
-          .filter((task) => isOwner(task) || listNodeIndependentVolumeNames(task).includes(volume.name))
+          .filter((task) => isOwner(task) || listRecordNames(task).includes(volume.name))
           .map(({ slot }) => `${isReplicaCopy ? volume.node : slot} ${getPodName(service)}`),
       );
     const overlapping = [

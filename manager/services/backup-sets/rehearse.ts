@@ -27,6 +27,7 @@ import type { StoreView } from '../../store/types.js';
 import { listStackServices } from '../deploys/stack.js';
 import { waitForCopy } from './await-copy.js';
 import { buildCopyDeploy, findRehearsedChange, planCopyUpgrade, type RehearsedChange } from './rehearsed-change.js';
+import { describeReadOnlyFolders } from './restore-folders.js';
 import { listMountedVolumeNames } from './restore-plan.js';
 import { restoreStack } from './restore.js';
 import { classifyBindSources } from './socket-search.js';
@@ -62,7 +63,11 @@ async function startOldVersion(run: StackOperationRun): Promise<void> {
       await fail(run, 'the stack is stopped, so its new version was not tried. Start it, and deploy again', '');
     const cause =
       'even the current version does not run in the copy, which has no privileges and reaches nothing outside its stack';
-    await fail(run, `${cause}: ${getErrorMessage(error)}`, '');
+    await fail(
+      run,
+      `${describeReadOnlyFolders(run.view, run.operation) === '' ? cause : 'even the current version does not run in the copy'}: ${getErrorMessage(error)}`,
+      '',
+    );
   }
 }
 

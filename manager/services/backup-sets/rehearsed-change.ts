@@ -13,7 +13,7 @@ import type { StoreChange, StoreView } from '../../store/types.js';
 import { acceptDeploy } from '../deploys/request.js';
 import { collectConfinements, writeRevision } from '../deploys/revision.js';
 import { listStackServices, withLogin } from '../deploys/stack.js';
-import { collectObjects } from './contents.js';
+import { listBackupSetVolumes, toBackupSetVolume, collectObjects } from './contents.js';
 import type { BindKinds } from './copy-binds.js';
 import { toCopyManifest, toCopyName } from './copy.js';
 import { RestoreObjectPlan } from './plan-objects.js';
@@ -22,7 +22,7 @@ type RevisionStep = StackRevision['steps'][number];
 
 /** A deploy, or the update of one service. */
 export interface RehearsedChange {
-  /** The stack as it will be, without volumes and images. The id of each service is its name. */
+  /** The stack as it will be, without images, and of the volumes only with the host folders. The id of each service is its name. */
   manifest: SetManifest;
   steps: readonly Pick<RevisionStep, 'service' | 'removes' | 'forces' | 'run_skipped'>[];
   rollsBackOnFailure: boolean;
@@ -33,7 +33,9 @@ export function findRehearsedChange(view: StoreView, { id, set }: StackOperation
   const toManifest = (services: Service[]): SetManifest => ({
     ...collectObjects(view, set.stack, services),
     set,
-    volumes: [],
+    volumes: listBackupSetVolumes(view, set.stack).flatMap((volume) =>
+      volume.host_folder ? toBackupSetVolume(view, volume) : [],
+    ),
     images: [],
     feature_level: getClusterLevel(view),
   });

@@ -126,6 +126,7 @@ export class BackupSetApi {
       set,
       allow_egress,
       drop_constraints,
+      data_only: request.data_only ?? null,
       author,
     } as const;
     await store.update((view) =>
@@ -162,15 +163,19 @@ export class BackupSetApi {
     const { set: listed, sets, warnings } = await this.#chooseBackupSet(request, caller);
     const manifest = await readSet(view, caller, listed, (manifest) => manifest);
     // Unlike the tags, the manifest is sealed, and says what stands in for a missing volume.
-    const set = { ...listed, missing_volumes: manifest.set.missing_volumes };
+    const set = { ...listed, missing_volumes: manifest.set.missing_volumes, uncovered: manifest.set.uncovered };
     // A copy replaces none of the stack's data, so a warning is enough for it.
     if (isPartialSet(set) && stack === set.stack && !request.allow_partial) throw createPartialSetError(set, sets);
     warnings.push(...describeMissingVolumes(set));
-    const binds = await classifyBindSources(this.#options, manifest, stack, caller.signal);
+    const { data_only = null } = request;
+    const binds = data_only ? undefined : await classifyBindSources(this.#options, manifest, stack, caller.signal);
     const context = { view, now: clock.now(), newId: () => generateId(random) };
-    const { steps, replaces, ...plan } = planStackRestore(context, manifest, { ...request, stack }, binds);
-    await checkBindSources(this.#options, { stack, services: plan.services }, caller.signal);
-    const directories = await checkRestoreDirectories(this.#options, request, { stack, ...plan }, caller.signal);
+    const { steps, replaces, ...plan } = planStackRestore(context, manifest, { ...request, stack, data_only }, binds);
+    await checkBindSources(this.#options, { stack, ...plan }, caller.signal);
+    // A stack that keeps its services keeps its directories.
+    const directories = data_only
+      ? { warnings: [], questions: [] }
+      : await checkRestoreDirectories(this.#options, request, { stack, ...plan }, caller.signal);
     /**
      * Warns if another, lost cluster has archived PostgreSQL WAL after the backup set was made, since the restore does
      * not replay that WAL.
@@ -249,11 +254,14 @@ function planRequestedBackup(view: StoreView, stack: string): ReturnType<typeof 
  * Validates the request, and returns the name of the stack that the restore writes: the original or a copy. Throws
  * USAGE, MISSING_FIELD, INVALID_FIELD.
  */
-function resolveDestination({ stack, copy_name: copy, test, allow_egress, set, at }: RestoreStackRequest): string {
+function resolveDestination(request: RestoreStackRequest): string {
+  const { stack, copy_name: copy, test, allow_egress, set, at, data_only } = request;
   const createUsageError = (why: string): Error => swarmError('USAGE', { why });
   if (stack === '') throw swarmError('MISSING_FIELD', { field: 'stack', expected: 'the name of a stack' });
   if (set !== '' && at !== '') throw createUsageError('give only one of a set and a time');
   if (at !== '' && Number.isNaN(parseTime(at))) throw fieldError('time', at, 'a time such as 2026-01-02T15:04:05Z');
+  if (data_only && (copy === '' || copy === stack || allow_egress))
+    throw createUsageError('--into needs the name of another stack, and cannot be combined with --allow-egress');
   if (test && copy !== '') throw createUsageError('a test removes its copy, so the copy cannot be named');
   if (test) return formatRehearsalStackName(stack);
   if (copy === '') {

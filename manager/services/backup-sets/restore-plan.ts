@@ -37,10 +37,12 @@ import { toCopyManifest } from './copy.js';
 import { listResetSteps } from './folders.js';
 import { RestoreObjectPlan, type RestoreStep } from './plan-objects.js';
 import { placeRestoredVolumes, type RestoredVolumePlacement } from './plan-volumes.js';
+import { findFolderEntry } from './restore-folders.js';
+import { planDataTransfer } from './restore-into.js';
 
 /** `stack` is the stack to write. If it differs from the set's stack, the restore creates an isolated copy. */
 export type StackRestoreOptions = { stack: string } & Pick<StackOperation, 'allow_egress' | 'drop_constraints'> &
-  Partial<Pick<StackOperation, 'automatic' | 'rehearsal'>>;
+  Partial<Pick<StackOperation, 'automatic' | 'rehearsal' | 'data_only'>>;
 
 export interface StackRestorePlan {
   /** The networks, secrets and configs to create. */
@@ -69,6 +71,7 @@ export function planStackRestore(
 ): StackRestorePlan {
   const { view } = context;
   const { stack } = options;
+  if (options.data_only) return planDataRestore(view, original, stack, options.data_only.volumes);
   const isCopy = stack !== original.set.stack;
   const { manifest, warnings } = isCopy
     ? toCopyManifest(original, stack, options.allow_egress, bindMountKinds)
@@ -136,6 +139,15 @@ export function planStackRestore(
     warnings,
     replaces: steps.some(({ action }) => action === 'replace' || action === 'remove'),
   };
+}
+
+function planDataRestore(view: StoreView, manifest: SetManifest, stack: string, selected: string[]): StackRestorePlan {
+  const transfer = planDataTransfer(view, manifest, { stack, selected });
+  const services = listStackServices(view, stack);
+  const { placed: volumes } = placeRestoredVolumes(view, stack, { volumes: transfer.volumes, services });
+  for (const placement of volumes) checkVolume(view, stack, placement);
+  const steps = [...volumes.map((placement) => toVolumeStep(view, placement)), ...transfer.steps];
+  return { creations: [], variables: null, volumes, services, steps, warnings: transfer.warnings, replaces: true };
 }
 
 /** Returns the names of all volumes that the service mounts. A template that depends on the node is not expanded. */
@@ -288,6 +300,11 @@ const listImageSteps = ({ images }: SetManifest, keptImages: readonly string[]):
 
 function toVolumeStep(view: StoreView, { source, record, nodeId }: RestoredVolumePlacement): RestoreStep {
   const location = `${formatDockerBytes(source.bytes)} on ${formatNodeName(view, nodeId)}`;
+  if (source.host_folder) {
+    const { path: name, is_read_only } = source.host_folder;
+    if (is_read_only) return { kind: 'folder', name, action: 'create', detail: `${location}, unless it is there` };
+    return { kind: 'folder', name, action: 'replace', detail: `${location}. What is there is set aside` };
+  }
   if (!record.has_data) return { kind: 'volume', name: record.name, action: 'create', detail: location };
   return {
     kind: 'volume',
@@ -334,7 +351,7 @@ function describeMissingContents(manifest: SetManifest): string[] {
   const volumes = services.flatMap(({ spec }) => listMissingVolumes(spec, manifest));
   const paths = services
     .flatMap(({ spec }) => listHostBinds(buildFirstSlotTask(spec)).map(({ path }) => path))
-    .filter(isUserPath);
+    .filter((path) => isUserPath(path) && !findFolderEntry(manifest.volumes, path));
   const missingImages = listUnpulledImages(services).filter((name) => !images.some((image) => image.name === name));
   return [
     ...[...new Set(volumes)].map((name) => `the volume ${name} is not in the set. It stays as it is, or starts empty`),

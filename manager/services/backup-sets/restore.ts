@@ -13,7 +13,7 @@ import { hasStackPrefix } from '../../../model/access/volume-owners.js';
 import { getServiceImage, isSameImage } from '../../../model/app-upgrade/definition.js';
 import { isRevisionInProgress, findLastRequestedRevision } from '../../../model/revision/stack-history.js';
 import { computeMaxStopTime } from '../../../model/route/drain.js';
-import { formatMissingVolumes, isPartialSet } from '../../../model/stack/partial-set.js';
+import { lacksVolumes, formatMissingVolumes, isPartialSet } from '../../../model/stack/partial-set.js';
 import { truncateToSecond } from '../../../model/volume/spans.js';
 import { makeService } from '../../../proto/objects.js';
 import type { BackupSet, StackBackup, StackOperation, StackRevision, VolumeOperation } from '../../../proto/types.js';
@@ -37,6 +37,8 @@ import { planFolderResets, recordFirstWrites, describeUnreachableCopies } from '
 import { computeLineage } from './lineage.js';
 import type { RestoredVolumePlacement } from './plan-volumes.js';
 import { listBusyVolumes } from './record.js';
+import { startStoppedServices } from './restart.js';
+import { describeReadOnlyFolders } from './restore-folders.js';
 import { listStoppedWarnings, planStackRestore, type StackRestorePlan } from './restore-plan.js';
 import { readBackupSet } from './set-archive.js';
 import { classifyBindSources } from './socket-search.js';
@@ -47,12 +49,16 @@ import { judgeUncheckedTasks } from './unchecked-tasks.js';
 export async function restoreStack(run: StackOperationRun): Promise<string> {
   if (run.isInPhase('preparing')) await prepareRestore(run);
   if (run.isInPhase('copying')) await waitForStaging(run);
+  if (run.operation.data_only) return replaceDataOnly(run);
   if (run.isInPhase('replacing')) await replaceData(run);
   const revision = await waitForServices(run);
   const { kind, set, message, rehearsal } = run.operation;
   // A rehearsal judges only the new version.
   const outcome = kind === 'test' && !rehearsal ? await judgeRestoreTest(run, revision) : message;
-  return isPartialSet(set) ? `${outcome}. That set lacks ${formatMissingVolumes(set)}` : outcome;
+  if (lacksVolumes(set)) return `${outcome}. That set lacks ${formatMissingVolumes(set)}`;
+  return isPartialSet(set)
+    ? `${outcome}. It has not restored ${formatMissingVolumes(set)}, which that set lacks`
+    : outcome;
 }
 
 /**
@@ -68,6 +74,7 @@ async function prepareRestore(run: StackOperationRun): Promise<void> {
   const backupSet = operation.set.snapshot === '' ? await findBackupSet(run, operation.set) : operation.set;
   const planOptions = { ...operation, stack };
   const manifest = await readBackupSet(view, run.caller, backupSet, async (manifest, entries) => {
+    if (operation.data_only) return { ...manifest, images: [] };
     await unpackArtifacts(
       run,
       { ...manifest, services: planStackRestore(run.context, manifest, planOptions).services },
@@ -75,7 +82,7 @@ async function prepareRestore(run: StackOperationRun): Promise<void> {
     );
     return manifest;
   });
-  const binds = await classifyBindSources(run.options, manifest, stack, run.signal);
+  const binds = operation.data_only ? undefined : await classifyBindSources(run.options, manifest, stack, run.signal);
   const plan = (): StackRestorePlan => planStackRestore(run.context, manifest, planOptions, binds);
   await recordFirstWrites(run, plan().services); // now, so that it fails before any service stops
   const warnings = await loadImages(
@@ -125,6 +132,10 @@ function startVolumeRestores(
     // The restore may create the volume before any service mounts it. The volume then needs the label that names the
     // stack which created it (`creator`).
     const creator = record.creator || (hasStackPrefix(record.name, stack) ? stack : '');
+    const host_folder = source.host_folder && {
+      ...source.host_folder,
+      arriving_services: record.host_folder?.arriving_services ?? [],
+    };
     const input = {
       id,
       stack,
@@ -138,7 +149,7 @@ function startVolumeRestores(
     return {
       action: view.volumes.get(record.id) ? 'update' : 'create',
       kind: 'volume',
-      object: withOperation(context, { ...record, services, creator }, 'restore', input),
+      object: withOperation(context, { ...record, services, creator, host_folder }, 'restore', input),
     };
   });
 }
@@ -230,6 +241,17 @@ async function replaceData(run: StackOperationRun): Promise<void> {
   }));
 }
 
+/** Like `replaceData`, for a stack that keeps its services. Returns the message for the user. */
+async function replaceDataOnly(run: StackOperationRun): Promise<string> {
+  if (run.isInPhase('replacing')) {
+    const [result] = await keepStopped(run);
+    await run.advance(() => ({ operation: { phase: 'starting', message: result?.message ?? '' } }));
+  }
+  const failure = await startStoppedServices(run);
+  if (failure !== undefined) throw createUnhealthyError(run, failure);
+  return run.operation.message;
+}
+
 /** The restore creates the services anew, so their own records would not keep `x-auto-update` from these images. */
 function collectRevertedImages({ view, record, operation }: StackOperationRun): StackBackup['reverted_images'] {
   const entries = operation.services.flatMap(({ spec }) => {
@@ -316,16 +338,18 @@ async function waitForServices(run: StackOperationRun): Promise<StackRevision> {
   await (kind === 'test' ? waitForCopy(run, hasEnded) : run.waitUntil(hasEnded));
   const [revision] = listOwnRevisions();
   if (revision?.state === 'succeeded' || (revision?.state === 'untried' && kind === 'restore')) return revision;
-  throw createUnhealthyError(revision ? revision.message || 'all are stopped' : 'the stack was removed');
+  throw createUnhealthyError(run, revision ? revision.message || 'all are stopped' : 'the stack was removed');
 }
 
 async function judgeRestoreTest(run: StackOperationRun, revision: StackRevision): Promise<string> {
   const { failure, doubt } = await judgeUncheckedTasks(run, revision);
-  if (failure !== undefined) throw createUnhealthyError(failure);
+  if (failure !== undefined) throw createUnhealthyError(run, failure);
   const { id, time } = run.operation.set;
   const result = doubt === undefined ? 'became healthy' : `run, but ${doubt}`;
   return `the backup set ${id} of ${truncateToSecond(time)} can be restored: all services of its copy ${result}`;
 }
 
-const createUnhealthyError = (cause: string): Error =>
-  swarmError('STACK_OPERATION_FAILED', { why: `the services have not become healthy: ${cause}` });
+function createUnhealthyError({ view, operation }: StackOperationRun, cause: string): Error {
+  const hint = operation.kind === 'test' ? describeReadOnlyFolders(view, operation) : '';
+  return swarmError('STACK_OPERATION_FAILED', { why: `the services have not become healthy: ${cause}${hint}` });
+}

@@ -1,6 +1,7 @@
 /** Turns the results of the volumes' backups into the entries of their backup set. Pure. */
 import { must } from '../../../lib/assert.js';
 import { findUnfinishedRestore } from '../../../model/stack/backup-health.js';
+import { formatRecordName } from '../../../model/volume/host-folder.js';
 import type { MissingVolume } from '../../../proto/gen/swarm/v1/MissingVolume.js';
 import type { SetVolume, StackOperation, VolumeOperation } from '../../../proto/types.js';
 import { withBackupSetPolicy } from '../../data/backups/backup-plan.js';
@@ -27,6 +28,8 @@ export function collectVolumeResults(
   const succeeded = ended.filter(({ result }) => result.state === 'succeeded');
   const stored = succeeded.map(({ volume, result: { backup, bytes } }) => ({
     ...volume,
+    // The backup has found out whether it is a single file.
+    host_folder: view.volumes.get(volume.id)?.host_folder ?? volume.host_folder,
     bytes,
     backup: must(backup, 'the backup of a volume'),
   }));
@@ -47,7 +50,7 @@ export function collectVolumeResults(
   ].map((each) => findSubstitute(view, each, { dumped, time }));
   const suspectWarnings = succeeded
     .filter(({ result }) => result.suspect)
-    .map(({ volume }) => `the data in the volume ${volume.name} has shrunk or was replaced`);
+    .map(({ volume }) => `the data in the volume ${formatRecordName(volume)} has shrunk or was replaced`);
   const { stack } = operation.set;
   if (
     !operation.accept &&

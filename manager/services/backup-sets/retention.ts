@@ -1,5 +1,5 @@
 /** Decides which backup sets stay, although `keep` no longer covers them. Pure. */
-import { isPartialSet } from '../../../model/stack/partial-set.js';
+import { lacksVolumes } from '../../../model/stack/partial-set.js';
 import type { BackupSet } from '../../../proto/types.js';
 
 /**
@@ -9,12 +9,12 @@ import type { BackupSet } from '../../../proto/types.js';
 export function listSparedSets(sets: readonly BackupSet[]): BackupSet[] {
   const good = sets.filter(({ suspect }) => !suspect);
   const spared = good.flatMap((set, index) => {
-    if (!isPartialSet(set)) return [];
+    if (!lacksVolumes(set)) return [];
     const earlier = good.slice(0, index);
     const lastWithVolumes = set.missing_volumes.flatMap(
       ({ id }) => earlier.findLast((other) => !other.missing_volumes.some((missing) => missing.id === id)) ?? [],
     );
-    return [...lastWithVolumes, ...earlier.filter((other) => !isPartialSet(other)).slice(-1)];
+    return [...lastWithVolumes, ...earlier.filter((other) => !lacksVolumes(other)).slice(-1)];
   });
   return [...new Set(spared)];
 }

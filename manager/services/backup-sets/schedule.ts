@@ -10,10 +10,12 @@ import { formatRehearsalStackName, findStackBackupPolicy } from '../../../model/
 import { isDefaultBackup } from '../../../model/volume/activity.js';
 import { stackAllows } from '../../../model/volume/arbiter.js';
 import { isBuiltIn } from '../../../model/volume/built-in.js';
+import { getBackupMethod } from '../../../model/volume/methods/table.js';
 import type { MissingVolume } from '../../../proto/gen/swarm/v1/MissingVolume.js';
 import type { StackBackup, StackBackupPolicy, StackOperation } from '../../../proto/types.js';
 import { getClusterId } from '../../data/backups/repository.js';
 import {
+  computeFirstBackupTime,
   BLOCKED_POLL_INTERVAL,
   computeBackupRetryTime,
   computeGapEnd,
@@ -23,7 +25,7 @@ import {
 import { mayBeConvertingData } from '../../rules/tasks/first-start.js';
 import type { ReconcileContext } from '../../rules/tasks/plan.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
-import { findSetRefusal } from './contents.js';
+import { listBackupSetVolumes, findSetRefusal } from './contents.js';
 import {
   computeExtraSetTime,
   hasWrittenData,
@@ -92,6 +94,12 @@ function decideDefaultBackup(
   return decideBackup(context, record, policy);
 }
 
+/** The sets of another target, such as the built-in one, do not count. */
+function computeFirstSetTime({ history, status }: StackBackup, { target }: StackBackupPolicy): Millis {
+  const own = history.filter(({ kind, set }) => kind !== 'backup' || [target, ''].includes(set.target));
+  return computeFirstBackupTime(own, own.length < history.length ? { ...status, last_good_at: '' } : status);
+}
+
 function decideBackup(
   { view, now, newId }: ReconcileContext,
   record: StackBackup,
@@ -103,7 +111,7 @@ function decideBackup(
   const withFiringTimeRecorded = withBackupStatus(record, { last_turn: formatRfc3339(now) });
   if (runAt === undefined) return { changes: [writeStackRecord(view, withFiringTimeRecorded)] };
   const retryAt = computeSetRetryTime(view, record, policy, now);
-  const extraAt = isBuiltIn(policy) ? computeExtraSetTime(view, record) : Infinity;
+  const extraAt = isBuiltIn(policy) ? computeExtraSetTime(view, record) : computeFirstSetTime(record, policy);
   const due = Math.max(Math.min(runAt, retryAt, extraAt), computeGapEnd(record.history, now));
   // No event tells this loop that a missing volume has become sound.
   const recheckAt = record.partial_set?.missing_volumes.some(({ is_skipped }) => !is_skipped)
@@ -113,7 +121,10 @@ function decideBackup(
   if (isBuiltIn(policy) && isEverythingSkipped({ view, now }, record.id))
     return { changes: [writeStackRecord(view, withFiringTimeRecorded)] };
   const [service] = view.services.byStack(record.id);
-  if (service && mayBeConvertingData(service, view)) return { wait: BLOCKED_POLL_INTERVAL };
+  const stopsTasks = listBackupSetVolumes(view, record.id).some(
+    ({ policy: { backup } }) => getBackupMethod(backup ?? {}).stopsTasks,
+  );
+  if (service && mayBeConvertingData(service, { view, now }, stopsTasks)) return { wait: BLOCKED_POLL_INTERVAL };
   const input = { id: newId(), kind: 'backup', automatic: true, set: { target: policy.target } } as const;
   return {
     changes: beginStackOperation(

@@ -1,7 +1,9 @@
 /** Recognizes a stack that has not changed since its last set, apart from the data in its volumes. */
 import { createHash } from 'node:crypto';
+import { listUncoveredData } from '../../../model/stack/folder-coverage.js';
 import { getBackupMethod } from '../../../model/volume/methods/table.js';
 import type { SetVolume } from '../../../proto/types.js';
+import { withDatasets } from '../../rules/datasets/view.js';
 import { listDesiredFolders } from '../../rules/objects/folder-versions.js';
 import type { StoreView } from '../../store/types.js';
 import { listStackServices } from '../deploys/stack.js';
@@ -24,6 +26,7 @@ export function computeSetContentId(view: StoreView, stack: string, volumes: rea
     volumes.map(({ id, node }) => [id, node]),
     listDesiredFolders(view, stack),
     warnings,
+    ...listUncoveredData(withDatasets(view), stack).map(({ id }) => id),
   ];
   return createHash('sha256').update(JSON.stringify(content)).digest('hex').slice(0, 32);
 }

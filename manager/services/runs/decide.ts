@@ -3,6 +3,7 @@ import { hasAddresses } from '../../../model/network/needs.js';
 import { getSourceServiceId } from '../../../model/task/run.js';
 import { isTerminal, isDesiredToRun } from '../../../model/task/state.js';
 import { volumeAllows } from '../../../model/volume/arbiter.js';
+import { listFolderRecordNames } from '../../../model/volume/host-folder.js';
 import type { Task } from '../../../proto/types.js';
 import { PENDING_MESSAGE } from '../../rules/tasks/plan.js';
 import { formatNodeName } from '../../rules/volumes/find.js';
@@ -43,7 +44,7 @@ function findEndReason(task: Task, view: StoreView): string | undefined {
   if (!node) return 'its node was removed';
   if (node.status.state === 'down') return `its node ${formatNodeName(view, node.id)} is down`;
   if (node.spec.availability === 'drain') return `its node ${formatNodeName(view, node.id)} was drained`;
-  for (const name of task.expected_volumes) {
+  for (const name of [...task.expected_volumes, ...listFolderRecordNames(task)]) {
     const records = [...view.volumes.byName(name)];
     const volume = records.find(({ node_id }) => node_id === node.id);
     if (!volume && Object.hasOwn(task.volume_marks, name)) return createReplacedCopyError({ name }).err;

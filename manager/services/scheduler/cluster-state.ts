@@ -8,6 +8,7 @@ import { forEachInSteps, type PausableWork } from '../../../lib/slices.js';
 import { listHostBinds } from '../../../model/host-paths/binds.js';
 import { hasMounts } from '../../../model/service/local-volumes.js';
 import { isDesiredToRun, occupiesNode } from '../../../model/task/state.js';
+import { listRecordNames } from '../../../model/volume/host-folder.js';
 import { listNodeIndependentVolumeNames } from '../../../model/volume/names.js';
 import type { Node, Task } from '../../../proto/types.js';
 import { TaskRequirements } from '../../rules/placement/task-requirements.js';
@@ -92,7 +93,7 @@ export class PendingTaskGroup {
   constructor(key: string, sample: Task) {
     this.key = key;
     this.nodeId = sample.node_id;
-    this.volumes = listNodeIndependentVolumeNames(sample);
+    this.volumes = listRecordNames(sample);
   }
   get isEmpty(): boolean {
     return this.#entries.size === 0;

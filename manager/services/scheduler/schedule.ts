@@ -13,6 +13,7 @@ import { needsAddresses } from '../../../model/network/needs.js';
 import { findIsolatedNodes } from '../../../model/network/paths.js';
 import { NO_ERROR, type TaskError } from '../../../model/reasons.js';
 import { hasMounts, listTaskVolumes } from '../../../model/service/local-volumes.js';
+import { listFolderRecords } from '../../../model/volume/host-folder.js';
 import { listTmpfsVolumes } from '../../../model/volume/tmpfs.js';
 import type { Node, Task, TaskStatus } from '../../../proto/types.js';
 import { TaskRequirements } from '../../rules/placement/task-requirements.js';
@@ -432,7 +433,10 @@ class SchedulingPass {
     const assigned_generic_resources = this.#predecessors.withoutPredecessor(task, info, () =>
       info.chooseGenericResources(task),
     );
-    const placement = listTaskVolumes(task).length > 0 ? this.#getVolumePlacement(task) : undefined;
+    const placement =
+      listTaskVolumes(task).length + listFolderRecords(task, this.#draft).length > 0
+        ? this.#getVolumePlacement(task)
+        : undefined;
     const writes = placement?.buildWrites(info.id, this.#timestamp);
     const expected = writes && placement?.getVolumeExpectations(info.id, writes);
     /** Lets the node wait for a copy of the image from the managers, if it lacks the image and cannot pull it. */

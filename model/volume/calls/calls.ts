@@ -14,6 +14,7 @@ import type { ArchiveCalls } from './archive.js';
 import type { BackupCalls } from './backup.js';
 import type { ComposeCalls } from './compose.js';
 import type { DiskCalls } from './disk.js';
+import type { FolderBackupCalls } from './folder-backups.js';
 import type { FreezeCalls } from './freeze.js';
 import type { HolderCalls } from './holder.js';
 import type { HostFolderCalls } from './host-folders.js';
@@ -36,6 +37,7 @@ export type NodeCallSchema = DiskCalls &
   StandbyCalls &
   TransferCalls &
   BackupCalls &
+  FolderBackupCalls &
   FreezeCalls &
   HolderCalls &
   ArchiveCalls &

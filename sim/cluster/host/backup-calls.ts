@@ -12,8 +12,9 @@ import { recover } from '../postgres/recovery.js';
 import { programIn } from '../postgres/scripts.js';
 import type { Servers } from '../postgres/servers.js';
 import { contentOf } from './disk.js';
+import { readSource } from './folder-calls.js';
 import type { Freezer } from './freezer.js';
-import { checkAtRest, sourceOn, type CallContext, type Handlers } from './handlers.js';
+import { checkAtRest, type CallContext, type Handlers } from './handlers.js';
 import type { Holders } from './holders.js';
 import type { Host } from './host.js';
 import { BYTES, type Payload, type Vault } from './vault.js';
@@ -105,7 +106,7 @@ async function read(
   if (source.kind === 'files') {
     if (onCue) await context.download?.(CUE).then(() => uploadOf(context));
     if (source.atRest) checkAtRest(host, source.volume);
-    const present = contentOf(sourceOn(host, source.volume, source.mark));
+    const present = readSource(host, { name: source.volume, mark: source.mark ?? '', folder: source.folder });
     const content = source.frozenCopy ? freezer.read(host, source.volume, source.frozenCopy) : present;
     if (onCue) await context.download?.(CUE);
     return { content };

@@ -1,11 +1,14 @@
-/** The calls that examine the folders of a host, and copy them into volumes. */
+/** The calls that examine the folders of a host, copy them into volumes, and restore them. */
+import { posix } from 'node:path';
+import { must } from '../../../lib/assert.js';
 import { swarmError } from '../../../lib/errors.js';
 import { isWithin } from '../../../model/host-paths/binds.js';
 import { UNKNOWN_PATH_STATE } from '../../../model/host-paths/calls.js';
+import type { FreezeVolume } from '../../../model/volume/calls/freeze.js';
 import { contentOf, type Content } from './disk.js';
 import { listMounts } from './engine.js';
 import type { Folders } from './folders.js';
-import type { Handlers } from './handlers.js';
+import { sourceOn, type Handlers } from './handlers.js';
 import type { Host } from './host.js';
 import { BYTES } from './vault.js';
 
@@ -31,7 +34,29 @@ export const folderCalls = {
     return {};
   },
   'folder-close': () => ({}),
+  'folder-check': () => ({ file: '' }),
+  'folder-stage': () => ({}),
+  'folder-adopt': ({ staging, path, keepsExisting }, host) => {
+    const folders = must(host.disk.folders, 'the folders of a host');
+    const hasFiles = folders.hasFiles(path);
+    if (keepsExisting && hasFiles) return { setAside: '' };
+    const staged = host.daemon?.staged.get(staging);
+    if (!staged) throw swarmError('VOLUME_MISSING', { name: staging });
+    for (const folder of folders.listWithin(path)) Object.assign(folder, { writes: 0n, database: undefined });
+    for (const [name, { writes, modified, database }] of Object.entries({ '': staged, ...staged.otherFolders }))
+      Object.assign(folders.create(posix.join(path, name)), { writes, modified, database });
+    return { setAside: hasFiles ? `${path}.old` : '' };
+  },
 } satisfies Partial<Handlers>;
+
+/** Returns what a backup finds in a volume, or in the host folder that it stands for. */
+export const readSource = (
+  host: Host,
+  { name, mark, folder }: Pick<FreezeVolume, 'name' | 'mark' | 'folder'>,
+): Content =>
+  folder === undefined
+    ? contentOf(sourceOn(host, name, mark))
+    : copyFolder(must(host.disk.folders, 'the folders of a host'), folder);
 
 function copyFolder(folders: Folders, path: string): Content {
   const below = folders.listSubfolders(path).map(([name, folder]) => [name, contentOf(folder)] as const);

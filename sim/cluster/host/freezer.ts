@@ -4,12 +4,14 @@ import { sleep } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { raceWithAbort, resolvesWithin } from '../../../lib/timeout.js';
 import { formatMillis } from '../../../lib/units.js';
+import { isWithin } from '../../../model/host-paths/binds.js';
 import type { NodeCallRequest, NodeCallResult } from '../../../model/volume/calls/calls.js';
-import { FREEZE_SIGNALS } from '../../../model/volume/calls/freeze.js';
+import { FREEZE_SIGNALS, type FreezeVolume } from '../../../model/volume/calls/freeze.js';
 import type { Surroundings } from '../surroundings.js';
 import { contentOf, type Content, type Disk } from './disk.js';
 import { listMounts, type DiskEngine } from './engine.js';
-import { sourceOn, type CallContext, type Handlers } from './handlers.js';
+import { readSource } from './folder-calls.js';
+import { type CallContext, type Handlers } from './handlers.js';
 import type { Host } from './host.js';
 import { BYTES } from './vault.js';
 
@@ -28,10 +30,15 @@ interface PrivateCopy {
   content: Content;
 }
 
-const listWriters = ({ engine }: Host, names: readonly string[]): Container[] =>
+const listWriters = ({ engine }: Host, volumes: readonly FreezeVolume[]): Container[] =>
   engine.containers.filter(
     ({ state, config }) =>
-      state === 'running' && listMounts(config).some(({ source, isReadOnly }) => names.includes(source) && !isReadOnly),
+      state === 'running' &&
+      listMounts(config).some(
+        ({ source, isReadOnly }) =>
+          !isReadOnly &&
+          volumes.some(({ name, folder }) => (folder === undefined ? source === name : isWithin(source, folder))),
+      ),
   );
 
 const isSameContent = (a: Content, b: Content): boolean =>
@@ -50,9 +57,10 @@ export class Freezer {
   }
 
   readonly calls = {
-    'freeze-refresh': async ({ volume: { name, mark } }, host, { work }) => {
+    'freeze-refresh': async ({ volume }, host, { work }) => {
+      const { name } = volume;
       await work(...REFRESH_MS);
-      const [copies, content] = [this.#getCopies(host), contentOf(sourceOn(host, name, mark))];
+      const [copies, content] = [this.#getCopies(host), readSource(host, volume)];
       const copy = copies.get(name);
       if (copy?.id !== undefined && isSameContent(copy.content, content)) return { ...SIZE, unchanged: copy.id };
       copies.set(name, { content });
@@ -89,12 +97,12 @@ export class Freezer {
     const names = volumes.map(({ name }) => name);
     const copies = this.#getCopies(host);
     const exchange = coordinated ? openSignalChannel(context) : () => Promise.resolve();
-    for (const { name, mark } of volumes) copies.set(name, { content: contentOf(sourceOn(host, name, mark)) });
+    for (const volume of volumes) copies.set(volume.name, { content: readSource(host, volume) });
     await exchange(FREEZE_SIGNALS.ready, FREEZE_SIGNALS.freeze);
 
-    const [writers, frozenAt] = [listWriters(host, names), clock.now()];
+    const [writers, frozenAt] = [listWriters(host, volumes), clock.now()];
     for (const writer of writers) this.#frozen.add(writer);
-    const contents = volumes.map(({ name, mark }) => contentOf(sourceOn(host, name, mark)));
+    const contents = volumes.map((volume) => readSource(host, volume));
     const copying = sleep(clock, dice.pick(this.mayBeSlow ? [...COPY_MS, ...SLOW_COPY_MS] : COPY_MS)).then(() =>
       context.work(0),
     );
@@ -107,7 +115,7 @@ export class Freezer {
       for (const writer of writers) this.#frozen.delete(writer);
     }
 
-    if (listWriters(host, names).some((writer) => !writers.includes(writer)))
+    if (listWriters(host, volumes).some((writer) => !writers.includes(writer)))
       throw swarmError('FREEZE_DISTURBED', { name: names.join(), why: 'a task has started during the freeze' });
     const results = names.map((name, index) => {
       const id = `frozen-${++this.#lastId}`;

@@ -118,6 +118,17 @@ export class FakeNodes {
       snapshots.splice(0, Infinity, ...snapshots.filter(({ snapshot }) => !forget.includes(snapshot)));
       return {};
     },
+    'image-prepare': () => ({}),
+    // A host folder has its text under the name of its record.
+    'folder-check': () => ({ file: '' }),
+    'folder-stage': () => ({}),
+    'folder-adopt': ({ volume, staging, path, keepsExisting }, node) => {
+      const old = this.data.get(`${node}:${volume}`);
+      if (old !== undefined && keepsExisting) return { setAside: '' };
+      this.data.set(`${node}:${volume}`, this.data.get(`${node}:${staging}`)!);
+      if (old !== undefined) this.data.set(`${node}:${path}.old`, old);
+      return { setAside: old === undefined ? '' : `${path}.old` };
+    },
     'target-check': () => ({ warnings: [] }),
     'target-list': () => ({
       repositories: [...this.repositories.keys(), ...this.deleted]

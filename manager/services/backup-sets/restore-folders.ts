@@ -1,0 +1,90 @@
+/** What the restore of a set does about the host folders that it has. Pure. */
+import { posix } from 'node:path';
+import { formatShortList } from '../../../lib/short-list.js';
+import { isWithin } from '../../../model/host-paths/binds.js';
+import { listMountedFolders, findMountedFolder } from '../../../model/volume/host-folder.js';
+import { filterMountedPolicies } from '../../../model/volume/policy.js';
+import { makeVolumePolicy, makeMount } from '../../../proto/blank.js';
+import type { ProjectMount } from '../../../proto/gen/swarm/v1/ProjectMount.js';
+import type { Mount, Service, SetManifest, SetVolume, StackOperation } from '../../../proto/types.js';
+import type { StoreView } from '../../store/types.js';
+import { listStackServices } from '../deploys/stack.js';
+
+type FolderEntry = Pick<SetVolume, 'name' | 'host_folder'>;
+
+/** Returns the innermost entry that has the path. */
+export const findFolderEntry = <Entry extends FolderEntry>(
+  entries: readonly Entry[],
+  path: string,
+): Entry | undefined =>
+  entries
+    .filter(({ host_folder }) => host_folder && isWithin(path, host_folder.path))
+    .sort((a, b) => (b.host_folder?.path.length ?? 0) - (a.host_folder?.path.length ?? 0))[0];
+
+/** A copy gets a volume in place of each writable folder. It can read the others where they are. */
+export const isCopiedFolder = ({ host_folder }: FolderEntry): boolean => host_folder?.is_read_only === false;
+
+/** Returns the manifest as if its services had mounted volumes with the names of those folders' records. */
+export function withFoldersAsVolumes(manifest: SetManifest): SetManifest {
+  return { ...manifest, services: manifest.services.map((service) => convertService(manifest.volumes, service)) };
+}
+
+function convertService(entries: readonly FolderEntry[], service: Service): Service {
+  const { spec } = service;
+  const { container_spec: container } = spec.task_template;
+  const converted = container.mounts.map((mount) => toCopiedFolderMount(entries, mount));
+  const projects = [
+    ...new Map(converted.flatMap((each) => (each ? [[each.project.volume, each.project]] : []))).values(),
+  ];
+  if (projects.length === 0) return service;
+  const mounts = container.mounts.map((mount, index) => converted[index]?.mount ?? mount);
+  // Replicas have found one folder on its node. A volume would leave those that only read it an empty one elsewhere.
+  const isReplicated = (spec.mode.replicated?.replicas ?? 0) > 1;
+  const shared = projects
+    .filter(({ volume }) => isReplicated && entries.filter(({ name }) => name === volume).length === 1)
+    .map(({ volume }) => makeVolumePolicy({ source: volume, shared_by_tasks: true }));
+  const container_spec = { ...container, mounts, project_mounts: [...container.project_mounts, ...projects] };
+  const task_template = { ...spec.task_template, container_spec };
+  const volumes = [...filterMountedPolicies(spec.volumes, task_template), ...shared];
+  return { ...service, spec: { ...spec, task_template, volumes } };
+}
+
+interface CopiedFolderMount {
+  /** Its source is the name of the folder's record. */
+  mount: Mount;
+  /** Lets nodes mount a part of the volume even on engines that cannot. */
+  project: ProjectMount;
+}
+
+/** Returns the mount of the volume that has a copy's data, if the mount leads to a folder that the copy gets. */
+function toCopiedFolderMount(entries: readonly FolderEntry[], mount: Mount): CopiedFolderMount | undefined {
+  const path = findMountedFolder(mount);
+  const entry = path === undefined ? undefined : findFolderEntry(entries, path);
+  if (path === undefined || !entry?.host_folder || !isCopiedFolder(entry)) return undefined;
+  const { name, host_folder: folder } = entry;
+  const { target, read_only } = mount;
+  const subpath = folder.file || posix.relative(folder.path, path);
+  return {
+    mount: makeMount({ type: 'volume', source: name, target, read_only, volume_options: { no_copy: true, subpath } }),
+    project: {
+      path: folder.path,
+      digest: '',
+      file: folder.file,
+      target: '',
+      volume: name,
+      is_data: true,
+      is_bound: false,
+    },
+  };
+}
+
+/** Returns a sentence on the host folders that the original writes to, and its copy can only read, or else "". */
+export function describeReadOnlyFolders(view: StoreView, { set, services }: StackOperation): string {
+  const kept = services.flatMap(({ spec }) => listMountedFolders(spec.task_template));
+  const written = listStackServices(view, set.stack)
+    .flatMap(({ spec }) => spec.task_template.container_spec.mounts)
+    .flatMap((mount) => (mount.read_only ? [] : (findMountedFolder(mount) ?? [])));
+  const paths = [...new Set(written)].filter((path) => kept.includes(path));
+  if (paths.length === 0) return '';
+  return `. The copy can only read ${formatShortList(paths)}, which the set lacks. If the app must write there, name the mount's target in x-backup-include`;
+}
