@@ -3,6 +3,7 @@ import { TaskFolder } from '../../agent/dependencies/folder.js';
 import { findHolderFolder, removeTree } from '../../agent/holder/folder.js';
 import { removeProxy, removeProxyFolder } from '../../agent/ingress/host.js';
 import { removeAllContainers, removeAllNetworks } from '../../agent/remove-all.js';
+import { createSqliteRecovery } from '../../agent/sqlite/recovery.js';
 import { findHostData } from '../../agent/volumes/host-data.js';
 import { EngineClient } from '../../engine/client.js';
 import { NODE_LABEL } from '../../engine/labels.js';
@@ -107,7 +108,7 @@ async function leaveWithUnreadableState(
     if (proxyDir !== undefined) await removeProxyFolder(proxyDir);
   } else {
     if (proxyDir !== undefined) await removeProxy({ engine, nodeId, proxyDir });
-    await removeAllContainers(engine, nodeId, dependencies.log);
+    await removeAllContainers(engine, nodeId, dependencies.log, createSqliteRecovery(engine, dependencies));
     leftovers.networks = await removeAllNetworks({ ...dependencies, nodeId });
     if (hasOthers) leftovers.countedOn = { nodeId, why: isLocked ? 'it was locked' : 'its files are damaged' };
   }
