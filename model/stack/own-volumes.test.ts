@@ -53,3 +53,26 @@ test('a volume without a label stays if its record has another creator', () => {
     },
   );
 });
+
+test("a stack takes the anonymous volumes that its slots keep along, also a former service's", () => {
+  const keep = (name: string, service: string, copies: { node_id: string; name: string }[] = []) =>
+    makeVolume({ name, node_id: 'n1', copies, anonymous: { service, slot: 1, target: '/data' } });
+  const withName = (name: string, stack = 'pr') => ({ ...user(stack, 'unused'), name });
+  const { copies, kept } = planStackVolumeRemoval('pr', {
+    specs: ['pr_old', 'pr_db', 'pr_x_db'].map((name) => withName(name)),
+    live: [withName('pr_db'), withName('pr_x_db', 'pr_x'), withName('shop_db', 'shop')],
+    held: new Map(),
+    found: [],
+    records: [
+      keep('a', 'pr_db', [{ node_id: 'n2', name: 'aside' }]),
+      keep('b', 'pr_old'),
+      keep('c', 'pr_x_db'),
+      keep('d', 'shop_db'),
+    ],
+  });
+  assert.deepEqual(
+    copies.map(({ nodeId, name }) => `${nodeId}:${name}`),
+    ['n2:aside', 'n1:a', 'n1:b'],
+  );
+  assert.deepEqual(kept, ['Volume c stays, since service pr_x_db uses it.']);
+});

@@ -79,6 +79,19 @@ export function planStackVolumeRemoval(
         ...[...unknownCopies, ...knownCopies].map((entry) => ({ nodeId: entry.nodeId, name: entry.name })),
       );
   }
+  // A slot's anonymous volume has no label, and a service of the same name would get it.
+  for (const record of records) {
+    const owner = record.anonymous?.service;
+    if (!specs.some(({ name }) => name === owner)) continue;
+    const user = otherServices.find(({ name }) => name === owner)?.name ?? serviceByVolume.get(record.name);
+    if (user) result.kept.push(`Volume ${record.name} stays, since service ${user} uses it.`);
+    else
+      result.copies.push(
+        ...listKnownCopies(record)
+          .map(({ nodeId, name }) => ({ nodeId, name }))
+          .reverse(),
+      );
+  }
   return result;
 }
 
