@@ -5,6 +5,7 @@ import { getEncryptionState } from '../../../model/network/encryption.js';
 import { listIngressPorts } from '../../../model/network/listeners.js';
 import { getNodeName } from '../../../model/node/name.js';
 import type { Question } from '../../../model/questions/question.js';
+import type { AnonymousVolume } from '../../../proto/gen/swarm/v1/AnonymousVolume.js';
 import type { NodeListener } from '../../../proto/gen/swarm/v1/NodeListener.js';
 import type { Cluster, Node, Service } from '../../../proto/types.js';
 import type { App } from '../../app.js';
@@ -38,11 +39,21 @@ export async function fetchUpgradeQuestions(
     app.cluster.listTasks({}),
     listVolumes(app),
   ]);
-  const [listeners, testedPlainPairs] = await Promise.all([
+  const [listeners, anonymousVolumes, testedPlainPairs] = await Promise.all([
     findListeners(app, services, upgraded),
+    findAnonymousVolumes(app, services, upgraded),
     testIdleNodes(app, cluster, nodes),
   ]);
-  return findUpgradeQuestions({ cluster, nodes, services, tasks, volumes, listeners, testedPlainPairs });
+  return findUpgradeQuestions({
+    cluster,
+    nodes,
+    services,
+    tasks,
+    volumes,
+    listeners,
+    anonymousVolumes,
+    testedPlainPairs,
+  });
 }
 
 async function findListeners(app: App, services: readonly Service[], nodes: readonly Node[]): Promise<NodeListener[]> {
@@ -50,6 +61,16 @@ async function findListeners(app: App, services: readonly Service[], nodes: read
   if (ports.length === 0) return [];
   const names = new Set(nodes.map(getNodeName));
   return (await app.cluster.findListeners({ ports })).listeners.filter(({ hostname }) => names.has(hostname));
+}
+
+async function findAnonymousVolumes(
+  app: App,
+  services: readonly Service[],
+  nodes: readonly Node[],
+): Promise<AnonymousVolume[]> {
+  if (services.length === 0 || nodes.length === 0) return [];
+  const request = { services: services.map(({ spec }) => spec.name), node_ids: nodes.map(({ id }) => id) };
+  return (await app.cluster.listAnonymousVolumes(request)).volumes;
 }
 
 /** Returns the pairs that fall back to plain VXLAN, among those of nodes which have no network now. */

@@ -36,7 +36,7 @@ function ask(facts: Partial<UpgradeFacts>, spec: ClusterSpecInput = {}): string 
     feature_level: SAFE_DEFAULTS_LEVEL - 1,
     spec: { network_encryption: 'on', on_loss: 'wait', defaults: '0.24', ...spec },
   });
-  const none = { services: [], tasks: [], volumes: [], listeners: [], testedPlainPairs: [] };
+  const none = { services: [], tasks: [], volumes: [], listeners: [], anonymousVolumes: [], testedPlainPairs: [] };
   return findUpgradeQuestions({ cluster, nodes: [h1, h2], ...none, ...facts })
     .map(({ code, objects, text }) => `${code}=${objects.join()}: ${text}`)
     .join('\n');
@@ -115,4 +115,19 @@ test('upgrade questions: only a swarm that is old enough for unlisted certificat
   };
   assert.match(askWith(''), /^UNLISTED_CERTIFICATES=: .*swarm access add/);
   assert.equal(askWith('0.16'), '');
+});
+
+test('upgrade questions: a service whose written anonymous volumes would tie its tasks to their nodes is named', () => {
+  const found = { name: 'a', node_id: 'h2', service: 'app', slot: 'app.1', target: '/data', kept_until: '' };
+  const askAbout = (spec: ServiceSpecInput, volume = {}, ...nodeIds: string[]): string =>
+    ask({
+      ...run({ name: 'app', ...spec }, 'h2'),
+      anonymousVolumes: [{ ...found, is_written: true, written_bytes: 1, ...volume }],
+      ...(nodeIds.length > 0 && { nodes: nodeIds.map((id) => createNode(id)) }),
+    });
+  assert.match(askAbout({}), /^DATA_WAIT=app: .*\/data.* wait .*h2.*x-cache-volumes/);
+  const redis = { task_template: { container_spec: { image: 'redis:7' } } };
+  for (const spec of [{ labels: { 'swarm.cache-volumes': '/data' } }, { mode: { global: {} } }, redis])
+    assert.equal(askAbout(spec), '');
+  assert.deepEqual([askAbout({}, { is_written: false }), askAbout({}, {}, 'h2')], ['', '']);
 });

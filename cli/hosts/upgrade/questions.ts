@@ -22,7 +22,11 @@ import { createQuestion, type Question } from '../../../model/questions/question
 import { getTaskReason } from '../../../model/reasons.js';
 import { matchesConstraints, parseConstraint } from '../../../model/service/constraint.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
+import { formatCacheAdvice, keepsAnonymousVolume, normalizeMountTarget } from '../../../model/volume/anonymous.js';
+import { resolveOnLossPolicy } from '../../../model/volume/binding.js';
 import { hasExplicitPolicy } from '../../../model/volume/policy.js';
+import { findMemoryStore } from '../../../model/volume/write-gaps.js';
+import type { AnonymousVolume } from '../../../proto/gen/swarm/v1/AnonymousVolume.js';
 import type { NodeListener } from '../../../proto/gen/swarm/v1/NodeListener.js';
 import type { Cluster, Node, Service, Task, Volume } from '../../../proto/types.js';
 
@@ -35,6 +39,8 @@ export interface UpgradeFacts {
   volumes: readonly Volume[];
   /** The programs that listen on published ports, on the nodes that are still to be upgraded. */
   listeners: readonly NodeListener[];
+  /** Those of the running tasks, on the nodes that are still to be upgraded. */
+  anonymousVolumes: readonly AnonymousVolume[];
   /** The pairs that have used plain VXLAN in a test. A node without networks reports no pairs by itself. */
   testedPlainPairs: readonly (readonly [Node, Node])[];
 }
@@ -42,8 +48,8 @@ export interface UpgradeFacts {
 type FactView = SharedWriterView & RunningTaskView;
 
 export function findUpgradeQuestions(facts: UpgradeFacts): Question[] {
-  // Each node applies this rule itself. The others are the managers', and already hold once they have the level.
-  const aboutNodes = askAboutSshPorts(facts);
+  // These rules begin with each node's upgrade. The others are the managers', and already hold once they have the level.
+  const aboutNodes = [...askAboutAnonymousVolumes(facts), ...askAboutSshPorts(facts)];
   if (facts.cluster.feature_level >= SAFE_DEFAULTS_LEVEL) return aboutNodes;
   const view = indexFacts(facts);
   return [
@@ -161,6 +167,26 @@ function askAboutSharedWriters({ cluster, tasks }: UpgradeFacts, view: FactView)
       const text = `${describeSharedWriter(writer)}, which is down, so its next task would wait. ${adviseOnSharedWriter(writer, view)}`;
       return createQuestion('DATA_WAIT', [writer.task.service_name], text);
     });
+}
+
+/** Such a task has started on another node with an empty volume. One that has other data on its node waits already. */
+function askAboutAnonymousVolumes({ cluster, nodes, services, volumes, anonymousVolumes }: UpgradeFacts): Question[] {
+  if (nodes.length < 2) return [];
+  const tying = volumes.filter((volume) => volume.has_data && resolveOnLossPolicy(volume, cluster) !== 'empty');
+  return services.flatMap(({ spec }) => {
+    if (!spec.mode.replicated || tying.some((volume) => volume.services.includes(spec.name))) return [];
+    const isKept = (target: string): boolean =>
+      keepsAnonymousVolume(spec, normalizeMountTarget(target)) &&
+      !findMemoryStore(spec.task_template.container_spec, target)?.isRedis;
+    const kept = anonymousVolumes.filter(
+      (each) => each.service === spec.name && each.is_written && isKept(each.target),
+    );
+    if (kept.length === 0) return [];
+    const targets = [...new Set(kept.map(({ target }) => normalizeMountTarget(target)))].sort();
+    const hosts = nodes.filter(({ id }) => kept.some(({ node_id }) => node_id === id)).map(getNodeName);
+    const text = `${spec.name} would keep what it has written to ${formatShortList(targets)}, in anonymous volumes. So its tasks would wait while ${formatShortList(hosts.sort())} ${hosts.length > 1 ? 'are' : 'is'} down, and its updates would stop the old task first. ${formatCacheAdvice(targets)}`;
+    return createQuestion('DATA_WAIT', [spec.name], text);
+  });
 }
 
 const askAboutSshPorts = ({ services, listeners }: UpgradeFacts): Question[] =>
