@@ -11,6 +11,7 @@ import type {
   TaskSpec,
   UpdateConfig,
   UpdateStatus,
+  Volume,
 } from '../../proto/types.js';
 import { formatDuration } from '../../lib/units.js';
 import { getJobSize } from '../../model/service/mode.js';
@@ -24,14 +25,21 @@ import { formatVolumePolicies } from './volume-policy.js';
 import { isInCanaryTrial } from '../../model/service/canary.js';
 import { getPublishedPorts } from '../../model/network/needs.js';
 import { listRoutePorts } from '../../model/route/ports.js';
+import { keepsAnonymousVolume } from '../../model/volume/anonymous.js';
+import { resolveSharing } from '../../model/volume/binding.js';
 import { formatRoute } from '../../model/route/syntax.js';
 
 /**
  * Returns the output of `service inspect --pretty`: Docker's sections, and those of our own features, such as
- * schedules, autoscaling, canaries and HTTP routes. `networks` maps network ids to names. `quorum` is set for members
- * of a clustered database such as etcd, which must stop one at a time.
+ * schedules, autoscaling, canaries and HTTP routes. `networks` maps network ids to names. `volumes` are the cluster's
+ * records. `quorum` is set for members of a clustered database such as etcd, which must stop one at a time.
  */
-export function renderServicePretty(service: Service, now: Millis, networks: ReadonlyMap<string, string>): string {
+export function renderServicePretty(
+  service: Service,
+  now: Millis,
+  networks: ReadonlyMap<string, string>,
+  volumes: readonly Volume[] = [],
+): string {
   const { spec } = service;
   return joinLines([
     '',
@@ -54,7 +62,8 @@ export function renderServicePretty(service: Service, now: Millis, networks: Rea
     ...(spec.update_config ? formatUpdateConfig('Update', spec.update_config) : []),
     ...(spec.rollback_config ? formatUpdateConfig('Rollback', spec.rollback_config) : []),
     ...formatContainerLines(spec.task_template.container_spec),
-    ...formatVolumePolicies(spec),
+    ...formatVolumePolicies(resolveSharing(service)),
+    ...formatAnonymousVolumes(spec, volumes),
     ...formatLogDriver(spec.task_template.log_driver),
     ...(spec.keep_logs_off ? ['Keep logs:	no'] : []),
     ...formatResources(spec.task_template.resources),
@@ -71,6 +80,15 @@ function formatLabels(labels: Readonly<Record<string, string>>): string[] {
   const entries = Object.entries(labels).sort(([a], [b]) => (a < b ? -1 : 1));
   if (entries.length === 0) return [];
   return ['Labels:', ...entries.map(([key, value]) => ` ${key}${value ? `=${value}` : ''}`)];
+}
+
+function formatAnonymousVolumes(spec: ServiceSpec, volumes: readonly Volume[]): string[] {
+  const kept = volumes
+    .flatMap(({ name, anonymous }) => (anonymous?.service === spec.name ? { ...anonymous, name } : []))
+    .filter(({ target }) => keepsAnonymousVolume(spec, target))
+    .sort((a, b) => a.slot - b.slot || a.target.localeCompare(b.target));
+  const lines = kept.map(({ slot, target, name }) => ` ${spec.name}${slot > 0 ? `.${slot}` : ''} ${target}:\t${name}`);
+  return lines.length > 0 ? ['Anonymous Volumes:', ...lines] : [];
 }
 
 function formatMode({ mode }: ServiceSpec): string[] {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { PortConfigInput } from '../../proto/gen/swarm/v1/PortConfig.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
-import { makeNode, makeService } from '../../proto/objects.js';
+import { makeNode, makeService, makeVolume } from '../../proto/objects.js';
 import { renderInspect } from './inspect.js';
 import { renderList } from './list.js';
 import { renderNodePretty } from './node.js';
@@ -182,4 +182,16 @@ test('node inspect --pretty: what the administrator allows, and resources beside
     pretty,
     /Memory:\t\t0B\n ssd:\t\t\t3\n gpu:\t\t\tUUID1, UUID2\nAllowed:\t\tgpus, privileged\nShortcomings:\n - nft: does not run\n/,
   );
+});
+
+test('inspect --pretty: shows the volumes that replicas share by default, and those that slots keep', () => {
+  const mounts = [{ type: 'volume', source: 'uploads', target: '/uploads' } as const];
+  const web = service({ mode: { replicated: { replicas: 2 } }, task_template: { container_spec: { mounts } } });
+  const keep = (name: string, owner: string, slot: number) =>
+    makeVolume({ name, anonymous: { service: owner, slot, target: '/data' } });
+  const volumes = [keep('b', 'web', 2), keep('c', 'db', 1), keep('a', 'web', 1)];
+  const pretty = renderServicePretty({ ...web, shared_volumes: ['uploads'] }, NOW, new Map(), volumes);
+  assert.match(pretty, /Volumes:\n uploads:\n {2}Shared:\tby all tasks, on one node\n/);
+  assert.match(pretty, /Anonymous Volumes:\n web\.1 \/data:\ta\n web\.2 \/data:\tb\n/);
+  assert.doesNotMatch(renderServicePretty(web, NOW, new Map()), /Shared|Anonymous/);
 });

@@ -9,6 +9,7 @@ import { withDefaults, type ServiceWithDefaults } from '../../../model/json/serv
 import { renderServicePretty } from '../../render/service-pretty.js';
 import { toRawOutput } from '../../render/escape.js';
 import { addInspectOptions, runForEach, listNetworks, type AddCommand } from '../shared.js';
+import { listVolumes } from '../volume/records.js';
 
 export const addCommand: AddCommand = (command, app) => {
   command.argument('<service...>', 'names, ids or beginnings of ids');
@@ -29,8 +30,11 @@ export const addCommand: AddCommand = (command, app) => {
           if (!pretty) app.io.out(toRawOutput(renderInspect(services, format ?? '')));
           else {
             const now = app.io.clock.now();
-            const names = await fetchNetworkNames(app, services);
-            app.io.out(services.map((service) => renderServicePretty(service, now, names)).join(''));
+            const [names, volumes] = await Promise.all([
+              fetchNetworkNames(app, services),
+              services.length > 0 ? listVolumes(app) : [],
+            ]);
+            app.io.out(services.map((service) => renderServicePretty(service, now, names, volumes)).join(''));
           }
           return code;
         },
