@@ -199,10 +199,14 @@ const DOUBT_DESCRIBERS: Record<
       (copy) =>
         `${formatter.formatCopy(copy)} (${copy === returnedCopy ? 'its host has joined again' : isClone(copy) ? 'it was the standby of the former data' : copy.successor ? `it ${describeReplacement(copy.successor)}` : SPLIT_CAUSE_TEXTS[copy.cause]})`,
     );
-    const clones = copies
-      .filter(isClone)
-      .map(({ node_id, name }) => `. Or stop the service, and ${formatter.describeReturnToClone(node_id, name)}`);
-    const otherNodeHint = clones.length < copies.length ? ', or name another node there' : '';
+    // `volume use` names only a node, so a copy under another name must first get that of the volume.
+    const renamed = copies
+      .filter((copy) => isClone(copy) || (copy.name !== '' && copy.cause === 'replica'))
+      .map(
+        (copy) =>
+          `. Or stop the service, and ${isClone(copy) ? formatter.describeReturnToClone(copy.node_id, copy.name) : formatter.describeRenaming(copy.node_id, copy.name, 'the other one')}`,
+      );
+    const otherNodeHint = renamed.length < copies.length ? ', or name another node there' : '';
     const isNodeKnown = formatter.hasNode(volume.node_id);
     const lacksClause = isNodeKnown
       ? `the copy in use on ${formatter.formatNode(volume.node_id)} lacks`
@@ -226,7 +230,7 @@ const DOUBT_DESCRIBERS: Record<
       advice: returnedCopy
         ? `${formatter.formatNode(returnedCopy.node_id)} has joined with the data: ${formatter.tryCopy(returnedCopy.node_id, 'go on with').text}`
         : mayKeep
-          ? `Compare the copies. Then ${formatter.adviseOnKeeping('keep the one in use', otherNodeHint)}. Nothing is deleted${clones.at(-1) ?? ''}`
+          ? `Compare the copies. Then ${formatter.adviseOnKeeping('keep the one in use', otherNodeHint)}. Nothing is deleted${renamed.at(-1) ?? ''}`
           : `Choose the copy to go on with: ${formatter.formatUseCommand()}`,
     };
   },
@@ -337,10 +341,13 @@ class VolumeAdviceFormatter {
 
   /** Advises how to continue with the data of a former PostgreSQL standby, whose volume is `clone`. */
   describeReturnToClone(nodeId: string, clone: string): string {
+    return `${this.describeRenaming(nodeId, clone, 'the former standby')} and SELECT pg_promote()`;
+  }
+  describeRenaming(nodeId: string, copyName: string, what: string): string {
     const { name, node_id } = this.#volume;
     const node = this.formatNodeArgument(nodeId);
     const replace = nodeId === node_id || findCopyOnNode(this.#volume, nodeId) ? '--replace ' : '';
-    return `go on with the former standby on ${this.formatNode(nodeId)} by "swarm volume cp ${replace}${node}:${clone} ${node}:${name}", ${this.formatUseCommand(nodeId)} and SELECT pg_promote()`;
+    return `go on with ${what} on ${this.formatNode(nodeId)} by "swarm volume cp ${replace}${node}:${copyName} ${node}:${name}", ${this.formatUseCommand(nodeId)}`;
   }
 
   describeRecovery(): string {

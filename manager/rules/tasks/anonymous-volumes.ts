@@ -65,6 +65,61 @@ export function findNewAnonymousVolumes(
   return found;
 }
 
+/** A volume with data of an ended task, and the record of the one that the slot has kept at that path instead. */
+export interface DisplacedVolume {
+  task: Task;
+  volume: AnonymousMount;
+  record: Volume;
+}
+
+/**
+ * Two tasks of a slot may both write for the first time while they run side by side, and only one volume can go on.
+ * Returns the other one, unless the record has it already.
+ */
+export function findDisplacedVolumes(
+  view: StoreView,
+  spec: ServiceSpec,
+  slotTasks: readonly Task[],
+): DisplacedVolume[] {
+  const others = slotTasks
+    .filter((task) => !task.canary && task.running_since !== '' && view.nodes.get(task.node_id))
+    .flatMap((task) =>
+      task.status.written_anonymous_volumes.flatMap((volume) => {
+        const record = findSlotRecords(view, spec.name, task).get(volume.target);
+        const isOther = record && !view.volumes.get(volume.name) && keepsAnonymousVolume(spec, volume.target);
+        return isOther ? { task, volume, record } : [];
+      }),
+    );
+  // Earlier ones are from a time when the slot kept none.
+  const latest = new Map(others.map((each) => [each.volume.target, each]));
+  return [...latest.values()].filter(
+    ({ task, volume }) => isTerminal(task.status.state) && !hasVolume(task, volume.name),
+  );
+}
+
+/**
+ * Returns the tasks that must not be deleted: those whose reports are still to be stored, and those with a split volume,
+ * which their containers keep from being deleted or pruned until a user has chosen.
+ */
+export function listVolumeHolders(view: StoreView, spec: ServiceSpec, slotTasks: readonly Task[]): Task[] {
+  if (!slotTasks.some(hasReportedVolumes)) return [];
+  const hasNewReport = (task: Task): boolean =>
+    task.status.written_anonymous_volumes.some(
+      ({ name, target }) => wantsAnonymousData(spec, target) && !hasVolume(task, name),
+    );
+  const hasSplitVolume = (task: Task): boolean =>
+    task.anonymous_volumes.some(({ name, target }) =>
+      findSlotRecords(view, spec.name, task)
+        .get(target)
+        ?.copies.some((copy) => copy.name === name && copy.state === 'split'),
+    );
+  return [
+    ...listDataHolders(view, slotTasks).filter(hasNewReport),
+    ...findDisplacedVolumes(view, spec, slotTasks).map(({ task }) => task),
+    ...slotTasks.filter(hasSplitVolume),
+  ];
+}
+
 /**
  * Returns the task that does the slot's work, and then the one that did it last before. A task that runs beside an
  * older one counts only once it has taken over, since its version may still be rolled back.

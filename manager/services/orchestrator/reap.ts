@@ -9,7 +9,7 @@ import type { Service, Task } from '../../../proto/types.js';
 import { findStoppedPredecessor } from '../../rules/disruption/planned-gap.js';
 import { countsAsRestartAttempt } from '../../rules/tasks/restart.js';
 import { exitedOnItsOwn, hasTerminated, listSlotTasks } from '../../rules/tasks/task.js';
-import { findNewAnonymousVolumes } from '../../rules/tasks/anonymous-volumes.js';
+import { listVolumeHolders } from '../../rules/tasks/anonymous-volumes.js';
 import type { StoreView } from '../../store/types.js';
 import { findUpdateEvidence } from './update-evidence.js';
 import { findMoveOrigin } from './move-back.js';
@@ -78,7 +78,7 @@ function listNeededTasks(
   const isDependency = [...view.services.byDependency(service.spec.name)].length > 0;
   const predecessor = isDependency ? findStoppedPredecessor(remaining, service, view) : undefined;
   return [
-    ...findNewAnonymousVolumes(view, service.spec, tasks).keys(),
+    ...listVolumeHolders(view, service.spec, tasks),
     ...listNeededOnSide(false),
     ...(keepsStableVersion(service) ? listNeededOnSide(true) : []),
     ...[origin, predecessor].filter((task) => task !== undefined),
