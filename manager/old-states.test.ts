@@ -6,6 +6,7 @@ import { must } from '../lib/assert.js';
 import { FEATURE_LEVEL } from '../lib/version.js';
 import type { ClusterApi } from '../model/cluster-api.js';
 import { MIGRATIONS } from './cluster/migrations/list.js';
+import { judgeImage } from './rules/tasks/image-verdict.js';
 import {
   decodeObjects,
   listDifferences,
@@ -145,6 +146,20 @@ test('a78100d7: the standby stays in sync, and the leader takes up the restore o
     changes.filter((line) => /^volumes\.(node_id|generation|standby\.(phase|clone))/.test(line)),
     [],
   );
+});
+
+test('1450aa6c6: the order of images is imported, and guards the upgraded app', async () => {
+  await using old = new OldManager(readFixture('1450aa6c6'));
+  const swarm = await OldSwarm.load(readFixture('1450aa6c6'), await old.replayLog());
+  const { spec } = must(swarm.view.services.byName('wiki_app'), 'the app');
+  const judge = () => ['wiki:1.0', 'wiki:2.0'].map((image) => judgeImage(swarm.view, spec, image).order);
+  assert.deepEqual(judge(), ['earlier', 'fits']);
+  await swarm.upgrade();
+  const histories = [...swarm.view.datasets.values()].flatMap(({ image_history: history }) =>
+    history ? [[history.service, history.images, history.last_image]] : [],
+  );
+  assert.deepEqual(histories, [['wiki_app', ['wiki:1.0', 'wiki:2.0'], 'wiki:2.0']]);
+  assert.deepEqual(judge(), ['earlier', 'fits']);
 });
 
 for (const commit of ['33a02e38', '292fddee8', '1450aa6c6'])

@@ -5,6 +5,7 @@ import { formatDuration } from '../../lib/units.js';
 import type { AppUpgradePreview } from '../../proto/gen/swarm/v1/AppUpgradePreview.js';
 import type { BackupPreview } from '../../proto/gen/swarm/v1/BackupPreview.js';
 import { isBuiltIn } from '../volume/built-in.js';
+import { withoutDigest } from '../image/reference.js';
 import type { UpgradeSet } from './sets.js';
 
 export const EXEMPTION_ADVICE = 'If an image never converts data, give its service "deploy.x-converts-data: false"';
@@ -16,6 +17,13 @@ const describeUpgrades = (names: readonly string[]): string =>
   names.length === 1
     ? `${names.join()} gets another image, which may convert its data`
     : `${formatShortList(names)} get other images, which may convert their data`;
+
+export function describeEarlierImage(image: string, later: string): string {
+  const [earlierName, laterName] = [withoutDigest(image), withoutDigest(later)];
+  return earlierName === laterName
+    ? `an earlier image of ${earlierName} would start on data that a later one may have converted`
+    : `the earlier image ${earlierName} would start on data that ${laterName} may have converted`;
+}
 
 /** Returns the plan's notes on the backup and the rehearsal that come first, if any do. */
 export function describeUpgradeBackup(preview: AppUpgradePreview | null): string[] {

@@ -3,10 +3,10 @@ import { parseTime } from '../../lib/clock.js';
 import type { WayBack } from '../../proto/gen/swarm/v1/WayBack.js';
 import type { Service } from '../../proto/types.js';
 import { getServiceImage, isSameImage } from '../app-upgrade/definition.js';
-import { isEarlierImage } from '../app-upgrade/image-order.js';
 import { findOldestDataTime, findUpgradeSet } from '../app-upgrade/sets.js';
 import { findCurrentAppUpgrade } from '../app-upgrade/state.js';
 import { adviseOnUpgradeSet } from '../app-upgrade/text.js';
+import { findStoredImages, isEarlierImage } from '../dataset/images.js';
 import { STACK_LABEL } from '../labels.js';
 import { findLastTaskChange } from '../revision/service-history.js';
 import { keepsStableVersion } from '../service/canary.js';
@@ -66,7 +66,8 @@ function offerLaterImage(service: Service, context: HealthContext): UpgradeResto
   const image = getServiceImage(spec);
   // A rollback keeps the record of the upgrade that it undoes. Any other change gets a record of its own.
   const other = isSameImage(image, upgrade.image) ? upgrade.former_image : upgrade.image;
-  if (upgrade.concurrent_images.length > 0 || !isEarlierImage(context.view, spec, image, other)) return undefined;
+  const images = findStoredImages(context.view, spec.name)?.images ?? [upgrade.former_image, upgrade.image];
+  if (upgrade.concurrent_images.length > 0 || !isEarlierImage(images, image, other)) return undefined;
   if (!failsSinceImageChange(service, context)) return undefined;
   const command = `"swarm service update --image ${other} ${spec.name}"`;
   const fileHint = STACK_LABEL in spec.labels ? ', and name it in the stack file' : '';

@@ -24,6 +24,7 @@ import type {
   Volume,
 } from '../../proto/types.js';
 import type { TrialContext } from '../advice/trials.js';
+import type { ImageHistoryView } from '../dataset/images.js';
 import type { CertificateView } from '../route/certificate-report.js';
 import type { RequestPeriod, RequestTimeSpan } from '../usage/requests.js';
 import type { AlertTimes } from './times.js';
@@ -34,7 +35,7 @@ interface ObjectTable<T> {
 }
 
 /** The part of a manager's store that the health rules read. */
-export interface HealthView extends CertificateView {
+export interface HealthView extends CertificateView, ImageHistoryView {
   nodes: ObjectTable<Node> & { readonly size: number };
   services: ObjectTable<Service> & { byName(name: string): Service | undefined };
   tasks: { byService(serviceId: string): Iterable<Task>; byNode(nodeId: string): Iterable<Task> };

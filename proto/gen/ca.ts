@@ -90,6 +90,7 @@ import type { HealthConfigInput as _swarm_v1_HealthConfigInput, HealthConfig as 
 import type { HostFolderInput as _swarm_v1_HostFolderInput, HostFolder as _swarm_v1_HostFolder } from './swarm/v1/HostFolder.js';
 import type { HostPathInput as _swarm_v1_HostPathInput, HostPath as _swarm_v1_HostPath } from './swarm/v1/HostPath.js';
 import type { HostSubnetInput as _swarm_v1_HostSubnetInput, HostSubnet as _swarm_v1_HostSubnet } from './swarm/v1/HostSubnet.js';
+import type { ImageHistoryInput as _swarm_v1_ImageHistoryInput, ImageHistory as _swarm_v1_ImageHistory } from './swarm/v1/ImageHistory.js';
 import type { ImageLookupInput as _swarm_v1_ImageLookupInput, ImageLookup as _swarm_v1_ImageLookup } from './swarm/v1/ImageLookup.js';
 import type { ImageRenewalInput as _swarm_v1_ImageRenewalInput, ImageRenewal as _swarm_v1_ImageRenewal } from './swarm/v1/ImageRenewal.js';
 import type { ImageVolumesInput as _swarm_v1_ImageVolumesInput, ImageVolumes as _swarm_v1_ImageVolumes } from './swarm/v1/ImageVolumes.js';
@@ -341,6 +342,7 @@ export interface ProtoGrpcType {
       HostFolder: MessageTypeDefinition<_swarm_v1_HostFolderInput, _swarm_v1_HostFolder>
       HostPath: MessageTypeDefinition<_swarm_v1_HostPathInput, _swarm_v1_HostPath>
       HostSubnet: MessageTypeDefinition<_swarm_v1_HostSubnetInput, _swarm_v1_HostSubnet>
+      ImageHistory: MessageTypeDefinition<_swarm_v1_ImageHistoryInput, _swarm_v1_ImageHistory>
       ImageLookup: MessageTypeDefinition<_swarm_v1_ImageLookupInput, _swarm_v1_ImageLookup>
       ImageRenewal: MessageTypeDefinition<_swarm_v1_ImageRenewalInput, _swarm_v1_ImageRenewal>
       ImageVolumes: MessageTypeDefinition<_swarm_v1_ImageVolumesInput, _swarm_v1_ImageVolumes>

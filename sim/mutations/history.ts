@@ -184,7 +184,7 @@ export const historyMutations: readonly HistoryMutation[] = [
   },
   {
     title: 'starts the old image again after a failed upgrade',
-    file: 'manager/rules/tasks/upgrade-start.ts',
+    file: 'manager/rules/tasks/image-verdict.ts',
     find: '!upgrade || isSameImage(image, upgrade.image)',
     replace: 'true',
     rule: 'older version',

@@ -20,6 +20,7 @@ import type { Node, Service, Task } from '../../../proto/types.js';
 import { createStoreDraft, type StoreDraft } from '../../store/draft.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 import { observeServices, storesDatasets } from '../datasets/view.js';
+import { listImageServices, observeImages } from '../tasks/image-history.js';
 import { findStartObstacle } from './start-obstacle.js';
 
 /**
@@ -31,12 +32,13 @@ export function admitTransaction(view: StoreView, changes: readonly StoreChange[
   if (!storesDatasets(view)) return [];
   checkAssignments(view, changes);
   const names = new Set(changes.flatMap((change) => listAffectedServices(view, change)));
-  if (names.size === 0) return [];
+  const withImages = new Set(changes.flatMap((change) => listImageServices(view, change)));
+  if (names.size + withImages.size === 0) return [];
   const draft = createStoreDraft(view);
   for (const change of changes) applyToDraft(draft, change);
   for (const { action, kind, object } of changes)
     if (kind === 'service' && action === 'update') checkService(view, draft, object);
-  return observeServices(draft, names);
+  return [...observeServices(draft, names), ...[...withImages].flatMap((name) => observeImages(draft, name, view))];
 }
 
 function applyToDraft(draft: StoreDraft, { action, kind, object }: StoreChange): void {
@@ -134,7 +136,11 @@ function checkAssignments(view: StoreView, changes: readonly StoreChange[]): voi
 
 /** Only tasks with data count. No report of a node gives a task another node, or the state `assigned`. */
 function isAssignment(view: StoreView, task: Task): boolean {
-  if (!hasMounts(task) && view.datasets.byService(task.service_name)[Symbol.iterator]().next().done) return false;
+  const hasData =
+    hasMounts(task) ||
+    Boolean(view.services.get(task.service_id)?.app_upgrade) ||
+    !view.datasets.byService(task.service_name)[Symbol.iterator]().next().done;
+  if (!hasData) return false;
   const old = view.tasks.get(task.id);
   if (task.status.state === 'assigned' && !(old && isAtLeast(old.status.state, 'assigned'))) return true;
   return old !== undefined && old.node_id !== task.node_id && occupiesNode(task);

@@ -4,6 +4,7 @@ import type { TaskError } from '../../../model/reasons.js';
 import type { Node, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { findOlderDataError } from '../datasets/admit.js';
+import { findEarlierImageError } from '../tasks/image-verdict.js';
 import { describePathRejection, findHostPathPlacement } from '../volumes/host-path-placement.js';
 import { listVolumeNeeds } from '../volumes/needs.js';
 import { findDirectoryRequirement, type OccupiedNode } from './directory-requirement.js';
@@ -11,10 +12,11 @@ import { VolumePlacement } from './volume-placement.js';
 
 /**
  * Returns why the task must not be assigned to the node: it would get older data than its service has served with, its
- * data is elsewhere, or another server has its files. `view` is the store without that assignment.
+ * image is earlier than the data, its data is elsewhere, or another server has its files. `view` is the store without
+ * that assignment.
  */
 export function findStartObstacle(view: StoreView, task: Task, place: OccupiedNode): TaskError | undefined {
-  const olderData = findOlderDataError(task, view);
+  const olderData = findOlderDataError(task, view) ?? findEarlierImageError(task, view);
   if (olderData || !hasMounts(task)) return olderData;
   return (
     findVolumeObstacle(view, task, place.node) ??

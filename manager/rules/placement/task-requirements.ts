@@ -2,6 +2,7 @@ import { knownFeatures } from '../../../model/features/features.js';
 import type { Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { findOlderDataError } from '../datasets/admit.js';
+import { findEarlierImageError } from '../tasks/image-verdict.js';
 import { findHostPathPlacement, listSharerConflicts } from '../volumes/host-path-placement.js';
 import { findDirectoryRequirement } from './directory-requirement.js';
 import { requireAvailableNode, requireNoPendingReboot } from './filters/available.js';
@@ -61,7 +62,7 @@ const FILTERS: readonly PlacementFilter[] = [
 ];
 
 function requireCurrentData(task: Task, view: StoreView): PlacementRequirement | undefined {
-  const error = findOlderDataError(task, view);
+  const error = findOlderDataError(task, view) ?? findEarlierImageError(task, view);
   return (
     error && {
       key: error.err,

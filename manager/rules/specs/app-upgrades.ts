@@ -2,11 +2,12 @@
 import { swarmError } from '../../../lib/errors.js';
 import {
   getServiceImage,
+  includesImage,
   isAppUpgrade,
   isSameImage,
   listConvertibleData,
+  mayConvertData,
 } from '../../../model/app-upgrade/definition.js';
-import { isEarlierImage } from '../../../model/app-upgrade/image-order.js';
 import { wantsRehearsals } from '../../../model/app-upgrade/rehearsal.js';
 import {
   createUpgradeGate,
@@ -14,10 +15,14 @@ import {
   hasRunWellSince,
   isServiceHeldAtGate,
 } from '../../../model/app-upgrade/state.js';
+import { describeEarlierImage } from '../../../model/app-upgrade/text.js';
 import { isHostFolder } from '../../../model/directories/directory.js';
 import { STACK_LABEL } from '../../../model/labels.js';
+import { isJob } from '../../../model/service/mode.js';
 import type { AppUpgrade, AppUpgradeGate, Service, ServiceRevision, ServiceSpec } from '../../../proto/types.js';
 import type { StoreMoment, StoreView } from '../../store/types.js';
+import { readImageHistory } from '../tasks/image-history.js';
+import { isOlderThanData, judgeImage } from '../tasks/image-verdict.js';
 import { judgeUpgradeStart } from '../tasks/upgrade-start.js';
 import { listPredecessors } from './predecessors.js';
 import { computeFinalOutcome } from './outcome.js';
@@ -38,7 +43,7 @@ interface VersionOnData {
   upgrade: AppUpgrade | null;
 }
 
-export function findVersionOnData(view: StoreView, service: Service): VersionOnData {
+function findVersionOnData(view: StoreView, service: Service): VersionOnData {
   const current = findCurrentAppUpgrade(service);
   if (current && judgeUpgradeStart(view, service) === 'not_started')
     return { image: current.former_image, revision: current.former_revision, upgrade: service.former_app_upgrade };
@@ -82,17 +87,19 @@ export function findInheritedImage(
   spec: ServiceSpec,
   proposed: readonly ServiceSpec[],
 ): string | undefined {
-  const predecessors = listPredecessors(view, spec);
-  const [first] = predecessors;
-  if (!first) return undefined;
+  const images = listPredecessors(view, spec).map((before) => {
+    const { starting_image, last_image } = readImageHistory(view, before);
+    return starting_image || last_image || getServiceImage(before);
+  });
+  if (images.length === 0 || includesImage(images, getServiceImage(spec))) return undefined;
   const neighbors = listNeighbors(view, spec, proposed);
-  if (!predecessors.every((before) => isAppUpgrade(before, spec, neighbors))) return undefined;
+  if (!mayConvertData(spec, neighbors)) return undefined;
   const hasData = listConvertibleData(spec, neighbors).some(
     ({ mount: { directory } }) =>
       isHostFolder(directory) ||
       [...view.volumes.values()].some(({ name, has_data }) => name === directory.volume && has_data),
   );
-  return hasData ? getServiceImage(first) : undefined;
+  return hasData ? images[0] : undefined;
 }
 
 /**
@@ -103,9 +110,9 @@ export function isRollForward(view: StoreView, spec: ServiceSpec): boolean {
   const stored = view.services.byName(spec.name);
   const image = getServiceImage(spec);
   if (!stored || isSameImage(getServiceImage(stored.spec), image)) return false;
-  const { image: present, upgrade } = findVersionOnData(view, stored);
+  const { upgrade } = findVersionOnData(view, stored);
   if (upgrade && [upgrade.image, upgrade.former_image].some((each) => isSameImage(each, image))) return false;
-  return isEarlierImage(view, stored.spec, present, image);
+  return judgeImage(view, stored.spec, image).order === 'later';
 }
 
 /**
@@ -157,7 +164,10 @@ export function needsRehearsal(view: StoreView, proposed: readonly ServiceSpec[]
   throw swarmError('REHEARSAL_IMPOSSIBLE', { why });
 }
 
-/** Returns `next` with the record of its upgrade. A rollback to an earlier image keeps the record of what it undoes. */
+/**
+ * Returns `next` with the record of its upgrade. A rollback to an earlier image keeps the record of what it undoes. An
+ * automatic one throws EARLIER_IMAGE.
+ */
 export function withAppUpgrade(
   moment: StoreMoment,
   stored: Service | undefined,
@@ -173,6 +183,9 @@ export function withAppUpgrade(
     return isReleased && next.app_upgrade ? { ...next, app_upgrade: { ...next.app_upgrade, gate: null } } : next;
   }
   const former = findVersionOnData(view, stored);
+  // The new image may have started since the rollback of its stack began. A job that has run is not run again.
+  if (isAutomatic && !isJob(next.spec) && isOlderThanData(view, stored, next.spec.task_template))
+    throw swarmError('EARLIER_IMAGE', { changes: `${next.spec.name}: ${describeEarlierImage(image, former.image)}` });
   const isReturn = cause === 'rolled_back' && (isAutomatic || !isRollForward(view, next.spec));
   if (isReturn || isSameImage(former.image, image))
     return { ...next, app_upgrade: former.upgrade, former_app_upgrade: null };

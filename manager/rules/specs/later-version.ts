@@ -1,23 +1,24 @@
-/** Decides whether a user's change gives an earlier image to data that a later one may have converted. Pure. */
+/** Decides whether a change gives an earlier image to data that a later one may have converted. Pure. */
 import {
   getServiceImage,
-  includesImage,
   isSameImage,
+  isStatelessClient,
   mayConvertData,
   readConvertsData,
   sharesConvertibleData,
 } from '../../../model/app-upgrade/definition.js';
-import { isEarlierImage } from '../../../model/app-upgrade/image-order.js';
-import { keepsStableVersion } from '../../../model/service/canary.js';
-import type { AppUpgrade, Service, ServiceSpec } from '../../../proto/types.js';
+import { describeEarlierImage } from '../../../model/app-upgrade/text.js';
+import { canSkipOnRollback } from '../../../model/service/migration.js';
+import type { AppUpgrade, ServiceSpec } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import { hasTaskStarted, listConcurrentImages } from '../tasks/upgrade-start.js';
-import { findInheritedImage, findVersionOnData, listNeighbors } from './app-upgrades.js';
+import { judgeImage } from '../tasks/image-verdict.js';
+import { findInheritedImage, listNeighbors } from './app-upgrades.js';
 import { listPredecessors } from './predecessors.js';
 
 export interface LaterVersion {
-  image: string;
-  /** The upgrade that has brought the image. Null if the service began with it, or has been removed. */
+  /** A clause that names both images. */
+  risk: string;
+  /** The upgrade that has brought the later image. Null if the service began with it, or has been removed. */
   upgrade: AppUpgrade | null;
 }
 
@@ -26,47 +27,26 @@ export function findLaterVersion(
   view: StoreView,
   spec: ServiceSpec,
   proposed: readonly ServiceSpec[],
+  isStackRollback: boolean,
 ): LaterVersion | undefined {
-  const stored = view.services.byName(spec.name);
-  if (stored) return findLaterStoredVersion(view, stored, spec, proposed);
-  const inherited = findInheritedImage(view, spec, proposed);
-  const [former] = listPredecessors(view, spec);
-  if (inherited === undefined || !former) return undefined;
-  const live = view.services.byName(former.name);
-  const { image, upgrade } = live ? findVersionOnData(view, live) : { image: inherited, upgrade: null };
-  return isEarlierImage(view, former, getServiceImage(spec), image) ? { image, upgrade } : undefined;
+  const owner = findDataOwner(view, spec, proposed);
+  if (!owner) return undefined;
+  const { order, dataImage, upgrade } = judgeImage(view, owner, getServiceImage(spec));
+  if (order === 'fits' || order === 'later') return undefined;
+  // A stack's rollback runs no migration again, and one that only has a database is written for several versions.
+  const isMigration = canSkipOnRollback(listNeighbors(view, spec, proposed), spec);
+  if (isMigration && (isStatelessClient(spec) || isStackRollback)) return undefined;
+  return { risk: describeEarlierImage(getServiceImage(spec), dataImage), upgrade };
 }
 
-function findLaterStoredVersion(
-  view: StoreView,
-  stored: Service,
-  spec: ServiceSpec,
-  proposed: readonly ServiceSpec[],
-): LaterVersion | undefined {
-  const wanted = getServiceImage(spec);
-  if (isSameImage(getServiceImage(stored.spec), wanted)) return undefined;
-  const { image, upgrade: last } = findVersionOnData(view, stored);
-  const upgrade = last && isSameImage(last.image, image) ? last : null;
-  if (isSameImage(image, wanted) || !(upgrade?.has_started || hasImageStarted(view, stored, image))) return undefined;
-  const isFormer = upgrade !== null && isSameImage(upgrade.former_image, wanted);
-  const concurrent = [...(upgrade?.concurrent_images ?? []), ...listConcurrentImages(view, stored)];
-  // The end of canaries starts nothing: the old version has kept its slots.
-  if (includesImage(concurrent, wanted) || (isFormer && keepsStableVersion(stored))) return undefined;
-  // The record knows the former image also after it has left the history.
-  const isEarlier = isFormer ? !isEarlierImage(view, spec, image, wanted) : isEarlierImage(view, spec, wanted, image);
+/** Returns the service whose data `spec` gets, if that has another image, which may have converted it. */
+function findDataOwner(view: StoreView, spec: ServiceSpec, proposed: readonly ServiceSpec[]): ServiceSpec | undefined {
+  const before = view.services.byName(spec.name)?.spec;
+  if (!before)
+    return findInheritedImage(view, spec, proposed) === undefined ? undefined : listPredecessors(view, spec)[0];
+  if (isSameImage(getServiceImage(before), getServiceImage(spec))) return undefined;
   const neighbors = listNeighbors(view, spec, proposed);
-  return isEarlier && keepsConvertibleData(stored.spec, spec, neighbors) ? { image, upgrade } : undefined;
-}
-
-const hasImageStarted = (view: StoreView, { id }: Service, image: string): boolean =>
-  view.serviceRevisions
-    .byService(id)
-    .some(({ outcome, spec }) => outcome === 'well' && isSameImage(getServiceImage(spec), image)) ||
-  [...view.tasks.byService(id)].some(
-    (task) => isSameImage(task.spec.container_spec.image, image) && hasTaskStarted(task, view),
-  );
-
-function keepsConvertibleData(before: ServiceSpec, after: ServiceSpec, neighbors: readonly ServiceSpec[]): boolean {
-  const declared = readConvertsData(after) ?? readConvertsData(before);
-  return declared ?? (mayConvertData(before, neighbors) && sharesConvertibleData(before, after, neighbors));
+  const declared = readConvertsData(spec) ?? readConvertsData(before);
+  const keepsData = declared ?? (mayConvertData(before, neighbors) && sharesConvertibleData(before, spec, neighbors));
+  return keepsData ? before : undefined;
 }

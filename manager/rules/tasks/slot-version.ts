@@ -24,7 +24,7 @@ import type { StoreView } from '../../store/types.js';
 import { mayContinueWith } from '../datasets/changes.js';
 import { hasTakenOverSlot } from './head-start.js';
 import { isTaskOutdated, isUnschedulable, isRunningAsDesired } from './task.js';
-import { isOlderThanData } from './upgrade-start.js';
+import { isOlderThanData } from './image-verdict.js';
 
 /**
  * The fields that identify the version from which a task was created. `route_ports` are the ports to which the reverse

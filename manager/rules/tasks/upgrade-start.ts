@@ -1,20 +1,11 @@
-/** Decides whether the image of an app upgrade has had access to the data, and which images must stay off it then. Pure. */
-import {
-  getServiceImage,
-  includesImage,
-  isSameImage,
-  isStatelessClient,
-  sharesConvertibleData,
-} from '../../../model/app-upgrade/definition.js';
-import { isEarlierImage } from '../../../model/app-upgrade/image-order.js';
+/** Decides whether the image of an app upgrade has had access to the data, and which images have run beside it. Pure. */
+import { isSameImage, isStatelessClient, sharesConvertibleData } from '../../../model/app-upgrade/definition.js';
 import { findCurrentAppUpgrade, isServiceHeldAtGate } from '../../../model/app-upgrade/state.js';
 import { STACK_LABEL } from '../../../model/labels.js';
-import { keepsStableVersion } from '../../../model/service/canary.js';
 import { isMigration } from '../../../model/service/migration.js';
 import { isJob } from '../../../model/service/mode.js';
-import { isAtLeast } from '../../../model/task/state.js';
 import { hasUnconfirmedEnd } from '../../../model/task/writing.js';
-import type { AppUpgrade, Service, Task, TaskSpec, TaskState } from '../../../proto/types.js';
+import type { AppUpgrade, Service, Task, TaskState } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { isOnLostNode, isRunningAsDesired } from './task.js';
 
@@ -93,33 +84,3 @@ function listOwnConcurrentImages(view: StoreView, service: Service): string[] {
   const earlier = [...images].filter((image) => !isSameImage(image, upgrade.image));
   return earlier.length > 0 && judgeOwnStart(view, service, upgrade) !== 'not_started' ? earlier : [];
 }
-
-/**
- * Judges whether the leader may start a task from this template on its own, for whatever reason. `older`: no, since a
- * newer image may have converted the data. `unknown`: a node has yet to report whether that image has started.
- * A user has agreed to the old version beside canaries.
- */
-export function judgeImageAgainstData(
-  view: StoreView,
-  service: Service,
-  task_template: TaskSpec,
-): 'safe' | 'unknown' | 'older' {
-  const upgrade = findCurrentAppUpgrade(service);
-  const image = getServiceImage({ task_template });
-  if (!upgrade || isSameImage(image, upgrade.image) || keepsStableVersion(service)) return 'safe';
-  const start = judgeUpgradeStart(view, service);
-  const isFormer = isSameImage(image, upgrade.former_image);
-  if (start === 'not_started')
-    return isFormer || includesImage(service.former_app_upgrade?.concurrent_images ?? [], image) ? 'safe' : 'older';
-  if (includesImage(listConcurrentImages(view, service), image)) return 'safe';
-  // The failed change was itself a return to an earlier image.
-  if (isFormer && isEarlierImage(view, service.spec, upgrade.image, image)) return 'safe';
-  return isFormer && start === 'unknown' ? 'unknown' : 'older';
-}
-
-export const isOlderThanData = (view: StoreView, service: Service, task_template: TaskSpec): boolean =>
-  judgeImageAgainstData(view, service, task_template) === 'older';
-
-/** Whether the task would start an image that `isOlderThanData`. One that has started has the data open anyway. */
-export const wouldOpenNewerData = (view: StoreView, service: Service, task: Task): boolean =>
-  !isAtLeast(task.status.state, 'starting') && !isOnLostNode(task, view) && isOlderThanData(view, service, task.spec);

@@ -6,6 +6,7 @@ import { findRollbackTarget, hasRevisionFailed } from '../../../model/revision/s
 import { sortForDeploy } from '../../../model/stack/deploy-order.js';
 import { findDataRisks } from '../../rules/datasets/changes.js';
 import { resolveService } from '../../rules/objects/resolve.js';
+import { findLaterVersion } from '../../rules/specs/later-version.js';
 import { buildRevisionRollback, buildServiceRollback } from '../../rules/specs/service-writes.js';
 import type { StoreChange, StoreMoment } from '../../store/types.js';
 import { buildRevisionContent, createStackRevision } from '../deploys/revision.js';
@@ -20,8 +21,14 @@ type DraftWriter = (changes: readonly StoreChange[]) => void;
 export const draftRollback = (moment: StoreMoment, rollback: Rollback, write: DraftWriter): string[] =>
   (rollback.stack === '' ? draftServiceRollback : draftStackRollback)(moment, rollback, write);
 
-const listQuestions = (moment: StoreMoment, proposed: ProposedServices): string[] =>
-  findDataRisks(moment, proposed).questions.map(({ text }) => text);
+/** An earlier image on converted data is no way back, even with consent: it would fail, or damage the data. */
+function listQuestions(moment: StoreMoment, proposed: ProposedServices, isStackRollback: boolean): string[] {
+  for (const spec of proposed.specs) {
+    const later = findLaterVersion(moment.view, spec, proposed.specs, isStackRollback);
+    if (later) throw swarmError('EARLIER_IMAGE', { changes: `${spec.name}: ${later.risk}` });
+  }
+  return findDataRisks(moment, proposed).questions.map(({ text }) => text);
+}
 
 function draftServiceRollback(moment: StoreMoment, { service, revision }: Rollback, write: DraftWriter): string[] {
   const stored = resolveService(moment.view, service);
@@ -30,7 +37,7 @@ function draftServiceRollback(moment: StoreMoment, { service, revision }: Rollba
     ? buildRevisionRollback(moment, stored, revision, consent)
     : buildServiceRollback(moment, stored, consent);
   const specs = changes.flatMap(({ kind, object }) => (kind === 'service' ? object.spec : []));
-  const questions = listQuestions(moment, { specs, remove_services: [] });
+  const questions = listQuestions(moment, { specs, remove_services: [] }, false);
   write(changes);
   return questions;
 }
@@ -49,7 +56,7 @@ function draftStackRollback(moment: StoreMoment, { stack, revision: number }: Ro
     current: live.find((service) => service.spec.name === spec.name) ?? null,
   }));
   const remove_services = removed.map(({ spec }) => spec.name);
-  const questions = listQuestions(moment, { specs: target.services, remove_services });
+  const questions = listQuestions(moment, { specs: target.services, remove_services }, true);
   const revision = createStackRevision(stack, (history.at(-1)?.number ?? 0) + 1, {
     ...buildRevisionContent({ removed, changed: sortForDeploy(changed) }, live, 'rolled_back'),
     restores: target.number,

@@ -36,11 +36,11 @@ test('an earlier image that fails on its data: status names the later image, how
   const [accepted, settings] = [{ values: ['EARLIER_IMAGE'] }, { stack_backup: null }];
   for (const goBack of [
     (world: UpgradeWorld) => world.rollBack(1, { accepted }),
-    (world: UpgradeWorld) => world.update(createAppSpec('1', settings), { accepted }),
+    (world: UpgradeWorld) => world.update(createAppSpec('1', settings), { accepted, skip_backup: true }),
     (world: UpgradeWorld) => world.removeStack().then(() => world.deploy([createAppSpec('1', settings)], { accepted })),
   ]) {
     const world = await UpgradeWorld.open([createAppSpec('1', settings)]);
-    await world.deploy([createAppSpec('2', settings)], { accepted: { values: ['UPGRADE_WITHOUT_BACKUP'] } });
+    await world.deploy([createAppSpec('2', settings)], { skip_backup: true });
     // No failed task is kept then.
     const cluster = world.cluster.view.cluster()!;
     const object = { ...cluster, spec: { ...cluster.spec, task_history_retention_limit: 0 } };
@@ -275,4 +275,33 @@ test('way back: from a partial set names its flag, and the writes that the missi
   assert.match(findOffer(world)!.advice, explanation);
   assert.match(findOffer(world)!.advice, /That gives up 12 minutes of writes$/);
   assert.match(world.listQuestions([createAppSpec('1')])[0]!.text, explanation);
+});
+
+test('later deploy: is rolled back if it has removed an app whose new image has never started', async () => {
+  const world = await openWithSidecar();
+  world.rejectImage('app:9');
+  await world.deploy([createAppSpec('9'), createSidecar('1')]);
+  await world.deploy([createSidecar('2-broken')], { rollback_on_failure: true, remove_services: [APP] });
+  assert.deepEqual([world.revision.restores, world.revision.state, world.listRunning()], [1, 'succeeded', ['app:1']]);
+});
+
+test('way back: without a set, no rollback is advised that would ask about an earlier image', async () => {
+  const createStack = (app: string, sidecar: string): ServiceSpec[] => [createAppSpec(app), createSidecar(sidecar)];
+  for (const fail of [
+    (world: UpgradeWorld) => world.deploy(createStack('2-broken', '1'), { skip_backup: true }),
+    (world: UpgradeWorld) => world.deploy(createStack('2', '2-broken'), { skip_backup: true }),
+    (world: UpgradeWorld) => world.update(createAppSpec('2-broken'), { skip_backup: true }),
+  ]) {
+    const world = await openWithSidecar();
+    await fail(world);
+    await world.pass(30);
+    const troubles = world.listTroubles();
+    const advice = troubles.map((trouble) => trouble.advice).join('\n');
+    assert.doesNotMatch(advice, /"swarm \w+ rollback/);
+    assert.match(advice, /the earlier image app:1 would start on data that app:2\S* may have converted/);
+    assert.deepEqual(
+      troubles.filter(({ way_back }) => way_back),
+      [],
+    );
+  }
 });

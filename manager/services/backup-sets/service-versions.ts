@@ -31,7 +31,7 @@ import type { Service, ServiceRevision, ServiceSpec, SetVolume, StackRevision } 
 import { rebindServices } from '../../rules/datasets/changes.js';
 import { listDesiredFolders } from '../../rules/objects/folder-versions.js';
 import { isTaskOutdated, isFinished } from '../../rules/tasks/task.js';
-import { isOlderThanData } from '../../rules/tasks/upgrade-start.js';
+import { isOlderThanData } from '../../rules/tasks/image-verdict.js';
 import { isPayloadRemoved, listReferencedIds } from '../../store/references.js';
 import type { StoreView } from '../../store/types.js';
 import { buildObservedState, listStackServices } from '../deploys/stack.js';

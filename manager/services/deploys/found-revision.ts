@@ -16,7 +16,7 @@ import { isJob } from '../../../model/service/mode.js';
 import { FAILURE_FREE_MS } from '../../../model/service/monitor.js';
 import type { Service, ServiceSpec, StackRevision, Task } from '../../../proto/types.js';
 import { getVersionOutcome } from '../../rules/specs/good-version.js';
-import { isOlderThanData } from '../../rules/tasks/upgrade-start.js';
+import { isOlderThanData } from '../../rules/tasks/image-verdict.js';
 import type { StoreMoment } from '../../store/types.js';
 import { collectConfinements } from './revision.js';
 import { buildObservedState, withLogin } from './stack.js';

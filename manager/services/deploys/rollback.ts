@@ -17,7 +17,7 @@ import { sortForDeploy } from '../../../model/stack/deploy-order.js';
 import type { Service, ServiceSpec, StackRevision } from '../../../proto/types.js';
 import { checkStackRollback } from '../../rules/datasets/changes.js';
 import { findLaterVersion } from '../../rules/specs/later-version.js';
-import { judgeImageAgainstData } from '../../rules/tasks/upgrade-start.js';
+import { judgeImageAgainstData } from '../../rules/tasks/image-verdict.js';
 import { checkNetworksExist } from '../../rules/validate/attachments.js';
 import { withServiceContext } from '../../rules/validate/errors.js';
 import { checkReferencesExist } from '../../rules/validate/references.js';
@@ -81,7 +81,7 @@ export function findRollbackObstacle(view: StoreView, stack: string): string | u
     .filter((spec) => !canSkipOnRollback(specs, spec))
     .filter(
       (spec) =>
-        findLaterVersion(view, spec, specs) !== undefined ||
+        findLaterVersion(view, spec, specs, true) !== undefined ||
         live.some(
           (service) =>
             isSuccessor(spec, service) && judgeImageAgainstData(view, service, spec.task_template) !== 'safe',

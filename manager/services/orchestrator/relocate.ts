@@ -39,7 +39,7 @@ import {
   acceptsServiceTasks,
 } from '../../rules/tasks/task.js';
 import { readUpdateRules } from '../../rules/tasks/update-rules.js';
-import { isOlderThanData } from '../../rules/tasks/upgrade-start.js';
+import { isOlderThanData } from '../../rules/tasks/image-verdict.js';
 import { computeStartTime, computeWaitEnd } from '../../rules/tasks/wait.js';
 import { findSlotDataNode } from '../../rules/volumes/data-node.js';
 import { computeStandbyWaitEnd, movesWithVolume } from '../../rules/volumes/slot-volumes.js';

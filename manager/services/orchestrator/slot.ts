@@ -45,7 +45,7 @@ import {
   isRunningAsDesired,
 } from '../../rules/tasks/task.js';
 import { getUpdateRules } from '../../rules/tasks/update-rules.js';
-import { wouldOpenNewerData } from '../../rules/tasks/upgrade-start.js';
+import { wouldOpenNewerData } from '../../rules/tasks/image-verdict.js';
 import { computeStartTime, computeWaitEnd } from '../../rules/tasks/wait.js';
 import { lacksAnonymousVolume } from '../../rules/tasks/anonymous-volumes.js';
 import { computeDataWaitDeadline, findSlotDataNode } from '../../rules/volumes/data-node.js';

@@ -16,7 +16,7 @@ import type { ReconcilePlan } from '../../rules/tasks/plan.js';
 import { buildStatusAfterFailedPull, buildStatusAfterRollback } from '../../rules/tasks/track-record.js';
 import { isMigration } from '../../rules/tasks/slot-version.js';
 import { getUpdateRules } from '../../rules/tasks/update-rules.js';
-import { judgeImageAgainstData } from '../../rules/tasks/upgrade-start.js';
+import { judgeImageAgainstData } from '../../rules/tasks/image-verdict.js';
 
 /**
  * Why an update cannot continue. `because` completes a sentence that begins like "update paused". `port_overdue` means

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { limits } from '../../../lib/limits.js';
 import { CONVERTS_DATA_LABEL } from '../../../model/labels.js';
 import { makeServiceSpec } from '../../../proto/objects.js';
 import type { ServiceSpec } from '../../../proto/types.js';
@@ -163,4 +164,37 @@ test('earlier image: after a failed rollback, the image that the data has is non
     await world.rollBack(1, accept('EARLIER_IMAGE'));
     assert.deepEqual([world.revision.state, listCodes(world, next)], ['failed', []]);
   }
+});
+
+const pinImage = (digit: string, settings: SpecOverrides = {}, name = APP): ServiceSpec =>
+  createAppSpec(`2@sha256:${digit.repeat(64)}`, settings, name);
+
+test('earlier image: the order of images outlasts the revisions, also for a database outside the swarm', async () => {
+  for (const settings of [{}, { mounts: [], labels: { [CONVERTS_DATA_LABEL]: 'true' } }]) {
+    const world = await UpgradeWorld.open([pinImage('a', settings)]);
+    for (const digit of ['b', 'c']) await world.deploy([pinImage(digit, settings)], { skip_backup: true });
+    for (let label = 0; label <= limits.revisions_kept; label++) {
+      await world.submit([pinImage('c', { ...settings, labels: { ...settings.labels, label: String(label) } })]);
+      await world.pass(20);
+    }
+    assert.deepEqual(listCodes(world, pinImage('a', settings)), ['EARLIER_IMAGE']);
+  }
+});
+
+test('earlier image: the order of images follows a rename, and a restore takes it back', async () => {
+  const world = await UpgradeWorld.open([pinImage('a')]);
+  for (const digit of ['b', 'c']) await world.deploy([pinImage(digit)]);
+  await world.sets.beginRestore({ set: world.service.app_upgrade!.backup_set });
+  await world.pass();
+  await world.deploy([pinImage('d')]);
+  await world.deploy([pinImage('d', {}, 'shop_site')], { remove_services: [APP] });
+  const codes = ['a', 'b', 'c'].map((digit) => listCodes(world, pinImage(digit, {}, 'shop_site')).join());
+  assert.deepEqual(codes, ['EARLIER_IMAGE', 'EARLIER_IMAGE', '']);
+});
+
+test('earlier image: one that could not be pulled is none when it comes again after one in between', async () => {
+  const world = await UpgradeWorld.open([pinImage('a')]);
+  world.rejectImage(pinImage('c').task_template.container_spec.image);
+  for (const digit of ['c', 'b']) await world.deploy([pinImage(digit)]);
+  assert.deepEqual([listCodes(world, pinImage('a')), listCodes(world, pinImage('c'))], [['EARLIER_IMAGE'], []]);
 });

@@ -1,19 +1,12 @@
 /** Asks before an earlier image meets converted data, and before an upgrade converts data that no backup set has. Pure. */
 import { formatShortList } from '../../../lib/short-list.js';
-import {
-  getServiceImage,
-  isStatelessClient,
-  listConvertibleData,
-  mayConvertData,
-} from '../../../model/app-upgrade/definition.js';
+import { isStatelessClient, listConvertibleData, mayConvertData } from '../../../model/app-upgrade/definition.js';
 import { findUpgradeSet } from '../../../model/app-upgrade/sets.js';
 import { adviseOnUpgradeSet, EXEMPTION_ADVICE } from '../../../model/app-upgrade/text.js';
 import { formatDirectory } from '../../../model/directories/directory.js';
-import { withoutDigest } from '../../../model/image/reference.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import type { ChangeProposal } from '../../../model/questions/proposal.js';
 import { createQuestion, type Question } from '../../../model/questions/question.js';
-import { canSkipOnRollback } from '../../../model/service/migration.js';
 import { isBuiltIn } from '../../../model/volume/built-in.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import { isRollForward, listNeighbors, listProposedUpgrades } from '../../rules/specs/app-upgrades.js';
@@ -41,20 +34,12 @@ export function findAppUpgradeRisks(proposal: ChangeProposal, moment: StoreMomen
 
 function askAboutEarlierImage({ view, now }: StoreMoment, spec: ServiceSpec, proposal: ChangeProposal): Question[] {
   const specs = proposal.services.map((each) => each.spec);
-  const later = findLaterVersion(view, spec, specs);
+  const later = findLaterVersion(view, spec, specs, proposal.isRollback && proposal.deploy !== undefined);
   if (!later) return [];
-  // A stack's rollback runs no migration again, and one that only has a database is written for several versions.
-  const isMigration = canSkipOnRollback(listNeighbors(view, spec, specs), spec);
-  if (isMigration && (isStatelessClient(spec) || (proposal.isRollback && proposal.deploy))) return [];
-  const [earlierName, laterName] = [withoutDigest(getServiceImage(spec)), withoutDigest(later.image)];
-  const risk =
-    earlierName === laterName
-      ? `an earlier image of ${earlierName} would start on data that a later one may have converted`
-      : `the earlier image ${earlierName} would start on data that ${laterName} may have converted`;
   const stack = spec.labels[STACK_LABEL] ?? '';
   const set = findUpgradeSet({ app_upgrade: later.upgrade }, view.stackBackups.get(stack), now);
   const advice = set ? adviseOnUpgradeSet(stack, set) : EXEMPTION_ADVICE;
-  return [createQuestion('EARLIER_IMAGE', [spec.name], `${spec.name}: ${risk}. ${advice}`)];
+  return [createQuestion('EARLIER_IMAGE', [spec.name], `${spec.name}: ${later.risk}. ${advice}`)];
 }
 
 /** Returns the service as it was at its last upgrade. A user has accepted the risks that it had then. */

@@ -1,6 +1,7 @@
 import { listEarlierFolderWriters } from '../../../../model/dataset/reports.js';
 import { DATASETS_LEVEL } from '../../../../model/features/levels.js';
 import { observeServices } from '../../../rules/datasets/view.js';
+import { observeImages } from '../../../rules/tasks/image-history.js';
 import type { Migration } from '../migration.js';
 
 /**
@@ -12,7 +13,7 @@ export const DATASETS: Migration = {
   level: DATASETS_LEVEL,
   plan: {
     service: (service, view) => {
-      const datasets = observeServices(view, [service.spec.name]);
+      const datasets = [...observeServices(view, [service.spec.name]), ...observeImages(view, service.spec.name)];
       // The datasets now say which directories the switch has given up.
       const object = {
         ...service,

@@ -1,8 +1,4 @@
 import { generateId } from '../../../../lib/id.js';
-import { runToCompletion } from '../../../../lib/slices.js';
-import { NO_SAMPLES } from '../../../../model/health/problem.js';
-import { buildHealthReport } from '../../../../model/health/report.js';
-import { computeAlertTimes } from '../../../../model/health/times.js';
 import { STACK_LABEL } from '../../../../model/labels.js';
 import type { ChangeProposal } from '../../../../model/questions/proposal.js';
 import type { Question } from '../../../../model/questions/question.js';
@@ -14,6 +10,7 @@ import { getCodec } from '../../../../proto/messages.js';
 import type { GrantHolder } from '../../../../proto/rpc/caller.js';
 import type { Service, ServiceSpec, StackRevision, Task } from '../../../../proto/types.js';
 import { createRestrictedStore } from '../../../access/roles/restricted-store.js';
+import { buildTestHealth } from '../../../testing/health.js';
 import { specOf, type SpecOverrides, type VolumeCluster } from '../../../testing/volume-cluster.js';
 import { SetWorld } from '../../backup-sets/testing/set-world.js';
 import { StackApi } from '../../deploys/stack-requests.js';
@@ -172,8 +169,6 @@ export class UpgradeWorld {
   }
   /** Returns what `swarm status` shows. */
   listTroubles() {
-    const { view, clock } = this.cluster;
-    const context = { view, now: clock.now(), times: computeAlertTimes(view.cluster()), samples: NO_SAMPLES };
-    return runToCompletion(buildHealthReport(context)).troubles;
+    return buildTestHealth(this.cluster).troubles;
   }
 }

@@ -1,0 +1,166 @@
+/**
+ * Computes which images have opened the data of a service: the stored history, and what the service and its tasks add
+ * to it. The store saves the result with each transaction that changes it. Pure.
+ */
+import { parseTime } from '../../../lib/clock.js';
+import { getServiceImage, includesImage, isSameImage } from '../../../model/app-upgrade/definition.js';
+import { findCurrentAppUpgrade, isRevisionHeldAtGate } from '../../../model/app-upgrade/state.js';
+import { findImageIndex, findStoredImages, formatImagesId } from '../../../model/dataset/images.js';
+import { STACK_LABEL } from '../../../model/labels.js';
+import { isTerminal } from '../../../model/task/state.js';
+import type { ImageHistory } from '../../../proto/gen/swarm/v1/ImageHistory.js';
+import { isSameMessage, makeDataset } from '../../../proto/objects.js';
+import type { Service, ServiceSpec, Task } from '../../../proto/types.js';
+import type { StoreChange, StoreView } from '../../store/types.js';
+import { hasTaskStarted, judgeUpgradeStart } from './upgrade-start.js';
+
+/** A daily automatic update must not let a history grow for ever. */
+const IMAGES_MAX = 50;
+
+/** `spec` is the last specification of the service, which may have been removed. */
+export function readImageHistory(view: StoreView, spec: ServiceSpec): ImageHistory {
+  const service = view.services.byName(spec.name);
+  if (service) return computeHistory(view, service);
+  const stored = findStoredImages(view, spec.name);
+  if (stored) return settleStart(view, stored);
+  const last_image = getServiceImage(spec);
+  const images = toOrder([...listGivenImages(view, spec, ''), last_image]);
+  return { ...describeOwner(spec, ''), images, last_image, starting_image: '' };
+}
+
+const describeOwner = ({ name, labels }: ServiceSpec, service_id: string) => ({
+  service: name,
+  service_id,
+  stack: labels[STACK_LABEL] ?? '',
+});
+
+const toOrder = (images: readonly string[]): string[] =>
+  images
+    .reduce<string[]>((order, image) => (findImageIndex(order, image) < 0 ? [...order, image] : order), [])
+    .slice(-IMAGES_MAX);
+
+/** Returns the service's own history, or else those of the services that it continues. */
+function listSourceHistories(view: StoreView, { id, spec, former_services }: Service): ImageHistory[] {
+  const own = findStoredImages(view, spec.name);
+  if (own?.service_id === id) return [own];
+  return [own, ...former_services.map(({ name }) => findStoredImages(view, name))].flatMap((history) =>
+    history ? settleStart(view, history) : [],
+  );
+}
+
+function computeHistory(view: StoreView, service: Service): ImageHistory {
+  const { id, spec, app_upgrade, former_app_upgrade } = service;
+  const own = getServiceImage(spec);
+  const sources = listSourceHistories(view, service);
+  // A new service may have got the data of any of those images, by a restore.
+  const proven = sources.flatMap(({ service_id, images, last_image, starting_image }) =>
+    [last_image, ...(service_id === id ? [] : [...images, starting_image])].filter(Boolean),
+  );
+  const hasOpened = (image: string): boolean => includesImage(proven, image) || hasImageStarted(view, service, image);
+  const known = sources.length > 0 ? sources.flatMap(({ images }) => images) : importOrder(view, service);
+  const buildHistory = (images: readonly string[], last_image: string, starting_image = ''): ImageHistory => ({
+    ...describeOwner(spec, id),
+    images: toOrder([...images, ...(last_image ? [last_image] : [])]),
+    last_image,
+    starting_image,
+  });
+  // Without the record of an upgrade, the service has the data of its own image, as after a restore.
+  if (!app_upgrade) {
+    const index = findImageIndex(known, own);
+    return buildHistory(index < 0 ? known : known.slice(0, index + 1), hasOpened(own) ? own : '');
+  }
+  const { image, former_image, former_revision } = app_upgrade;
+  const order = [...known, ...(former_app_upgrade ? [former_app_upgrade.former_image] : []), former_image];
+  // A rollback keeps the record of the upgrade that it undoes.
+  if (!findCurrentAppUpgrade(service)) return buildHistory([...order, image], own);
+  const start = judgeUpgradeStart(view, service);
+  if (start === 'started') return buildHistory(order, own);
+  const isInherited = former_revision === 0 && sources.length === 0;
+  const hasFormerOpened = isInherited || former_app_upgrade?.has_started || hasOpened(former_image);
+  return buildHistory(order, hasFormerOpened ? former_image : '', start === 'unknown' ? own : '');
+}
+
+const listImageTasks = (view: StoreView, serviceId: string, image: string): Task[] =>
+  [...view.tasks.byService(serviceId)].filter(({ spec }) => isSameImage(spec.container_spec.image, image));
+
+const hasImageStarted = (view: StoreView, { id }: Service, image: string): boolean =>
+  view.serviceRevisions
+    .byService(id)
+    .some(({ outcome, spec }) => outcome === 'well' && isSameImage(getServiceImage(spec), image)) ||
+  listImageTasks(view, id, image).some((task) => hasTaskStarted(task, view));
+
+/** The tasks of a removed service are stopped at once. One with a container may have run without a report of that. */
+function settleStart(view: StoreView, history: ImageHistory): ImageHistory {
+  const { service_id, images, starting_image: image } = history;
+  const tasks = image === '' ? [] : listImageTasks(view, service_id, image);
+  const mayHaveRun = (task: Task): boolean =>
+    hasTaskStarted(task, view) || (task.status.state === 'shutdown' && task.status.container_status !== null);
+  if (tasks.some(mayHaveRun))
+    return { ...history, images: toOrder([...images, image]), last_image: image, starting_image: '' };
+  const hasFailedToStart = tasks.length > 0 && tasks.every(({ status }) => isTerminal(status.state));
+  return hasFailedToStart ? { ...history, starting_image: '' } : history;
+}
+
+/** A history begins with the images in the revisions. The present one is left out until it has started. */
+function importOrder(view: StoreView, { id, spec }: Service): string[] {
+  const given = listGivenImages(view, spec, id);
+  return given.slice(0, given.findLastIndex((image) => image !== getServiceImage(spec)) + 1);
+}
+
+function listGivenImages(view: StoreView, { name, labels }: ServiceSpec, serviceId: string): string[] {
+  const deployed = view.stackRevisions
+    .byStack(labels[STACK_LABEL] ?? '')
+    .filter((revision) => !isRevisionHeldAtGate(revision))
+    .flatMap(({ created_at, services }) =>
+      services.filter((spec) => spec.name === name).map((spec) => ({ created_at, spec })),
+    );
+  return [...view.serviceRevisions.byService(serviceId), ...deployed]
+    .sort((a, b) => parseTime(a.created_at) - parseTime(b.created_at))
+    .map(({ spec }) => getServiceImage(spec));
+}
+
+/** Returns the services whose histories the change may alter. `view` is the store without it. */
+export function listImageServices(view: StoreView, { action, kind, object }: StoreChange): string[] {
+  if (kind === 'service') {
+    const old = action === 'update' ? view.services.get(object.id) : undefined;
+    const isSame =
+      old &&
+      getServiceImage(old.spec) === getServiceImage(object.spec) &&
+      isSameMessage(old.app_upgrade, object.app_upgrade);
+    return isSame ? [] : [object.spec.name];
+  }
+  if (kind !== 'task') return [];
+  const service = view.services.get(object.service_id);
+  const awaitsStart = service
+    ? service.app_upgrade?.has_started === false
+    : findStoredImages(view, object.service_name)?.starting_image;
+  return awaitsStart ? [object.service_name] : [];
+}
+
+/**
+ * Returns the write that brings the history of a service up to date. `before` is the store without the transaction, and
+ * so with a service that it removes.
+ */
+export function observeImages(view: StoreView, name: string, before = view): (StoreChange & { kind: 'dataset' })[] {
+  const stored = view.datasets.get(formatImagesId(name));
+  const image_history = findHistoryToStore(view, name, before);
+  if (!image_history) return stored ? [{ action: 'remove', kind: 'dataset', object: stored }] : [];
+  const object = makeDataset({ ...stored, id: formatImagesId(name), image_history });
+  if (stored && isSameMessage(stored.image_history, object.image_history)) return [];
+  return [{ action: stored ? 'update' : 'create', kind: 'dataset', object }];
+}
+
+/** A service needs none while its own image says it all. That of a removed one lasts while its stack may bring it back. */
+function findHistoryToStore(view: StoreView, name: string, before: StoreView): ImageHistory | undefined {
+  const isNeeded = (service: Service): boolean =>
+    service.app_upgrade !== null || listSourceHistories(view, service).length > 0;
+  const service = view.services.byName(name);
+  if (service) return isNeeded(service) ? computeHistory(view, service) : undefined;
+  const removed = before.services.byName(name);
+  const history = removed ? computeHistory(before, removed) : findStoredImages(view, name);
+  if (!history || (removed && !isNeeded(removed) && history.last_image !== '')) return undefined;
+  const mayReturn = view.stackRevisions
+    .byStack(history.stack)
+    .some(({ services }) => services.some((spec) => spec.name === name));
+  return mayReturn ? settleStart(view, history) : undefined;
+}
