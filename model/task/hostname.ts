@@ -3,10 +3,12 @@
  * task. Programs such as RabbitMQ keep their data under their host name, and would then start empty. Pure.
  */
 import { createHash } from 'node:crypto';
+import type { AnonymousMount } from '../../proto/gen/swarm/v1/AnonymousMount.js';
 import type { Mount, ServiceSpec, Task, TaskSpec } from '../../proto/types.js';
 import { hasState } from '../directories/state.js';
 import { classifyStorage } from '../directories/storage.js';
 import { isJob } from '../service/mode.js';
+import { withAnonymousVolumes } from '../volume/anonymous.js';
 
 type SlotIdentity = Pick<Task, 'service_name' | 'slot' | 'node_id'>;
 
@@ -16,22 +18,24 @@ const CONTAINER_ID_DIGITS = 12;
 const PREFIX_LENGTH_MAX = 44;
 
 export function outlastsTask(mount: Mount): boolean {
-  return mount.source !== '' && classifyStorage(mount).kind !== 'memory' && hasState('hostname', mount);
+  return classifyStorage(mount).kind !== 'memory' && hasState('hostname', mount);
 }
 
 /** A container in another network namespace has that namespace's host name. */
 export const hasOwnHostname = ({ network_owner, networks }: TaskSpec): boolean =>
   network_owner === '' && !networks.some(({ target }) => target === 'host');
 
-function needsStableHostname(template: TaskSpec): boolean {
-  const { hostname, mounts } = template.container_spec;
+function needsStableHostname(template: TaskSpec, anonymous: readonly AnonymousMount[]): boolean {
+  const { hostname } = template.container_spec;
+  const mounts = withAnonymousVolumes(template.container_spec.mounts, anonymous);
   // Clients of the engine find their own container by their host name.
   const usesEngine = mounts.some(({ source }) => source.endsWith('/docker.sock'));
   return hostname === '' && hasOwnHostname(template) && !usesEngine && mounts.some(outlastsTask);
 }
 
-export const getsDefaultHostname = (spec: ServiceSpec): boolean =>
-  needsStableHostname(spec.task_template) && !isJob(spec);
+/** `anonymous`: the volumes that the slot keeps, which only its image may declare. */
+export const getsDefaultHostname = (spec: ServiceSpec, anonymous: readonly AnonymousMount[] = []): boolean =>
+  needsStableHostname(spec.task_template, anonymous) && !isJob(spec);
 
 export const getSlotKey = ({ slot, node_id }: Pick<Task, 'slot' | 'node_id'>): string => String(slot || node_id);
 
@@ -54,7 +58,10 @@ export function findLastHostname(tasks: readonly Task[]): string | undefined {
     default_hostname ||
     (running_since === '' ? '' : (status.container_status?.container_id.slice(0, CONTAINER_ID_DIGITS) ?? ''));
   return tasks
-    .filter(({ spec }) => spec.container_spec.hostname === '' && spec.container_spec.mounts.some(outlastsTask))
+    .filter(
+      ({ spec: { container_spec: container }, anonymous_volumes }) =>
+        container.hostname === '' && withAnonymousVolumes(container.mounts, anonymous_volumes).some(outlastsTask),
+    )
     .map(getHostname)
     .findLast((hostname) => hostname !== '');
 }

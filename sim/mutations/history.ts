@@ -134,7 +134,7 @@ export const historyMutations: readonly HistoryMutation[] = [
   {
     title: 'gives each task a new host name',
     file: 'manager/rules/tasks/task.ts',
-    find: '!getsDefaultHostname(spec)',
+    find: '!getsDefaultHostname(spec, listSlotAnonymousVolumes(view, spec, { slot, node_id }))',
     replace: 'true',
     rule: 'lost numbers',
     only: ['service update'],

@@ -233,7 +233,7 @@ function chooseDefaultHostname(
   { id, spec, restored_hostnames }: Service,
   { slot = 0, node_id = '' }: Partial<Pick<Task, 'slot' | 'node_id'>>,
 ): string {
-  if (!getsDefaultHostname(spec)) return '';
+  if (!getsDefaultHostname(spec, listSlotAnonymousVolumes(view, spec, { slot, node_id }))) return '';
   return (
     findLastHostname(listSlotTasks(view, { service_id: id, slot, node_id })) ??
     restored_hostnames[getSlotKey({ slot, node_id })] ??

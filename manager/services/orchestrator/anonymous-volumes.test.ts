@@ -52,6 +52,15 @@ async function update(c: VolumeCluster, overrides: SpecOverrides = {}): Promise<
   for (let round = 0; round < 3; round++) await c.settle(60_000);
 }
 
+test('anonymous volumes: a slot that keeps one also keeps its host name, since its data may be under that', async () => {
+  const c = await startWithData();
+  const name = c.task('db').status.container_status?.container_id.slice(0, 12);
+  for (const image of ['app:2', 'app:3']) {
+    await update(c, { image });
+    assert.equal(c.task('db').default_hostname, name);
+  }
+});
+
 test('anonymous volumes: a report restarts nothing, and the next task gets the volume after the last has ended', async () => {
   const c = await start();
   const [{ id }, service] = [c.task('db'), c.view.services.byName('db')];
