@@ -3,7 +3,7 @@ import test from 'node:test';
 import type { MountInput } from '../../proto/gen/swarm/v1/Mount.js';
 import { makeServiceSpec } from '../../proto/objects.js';
 import type { ServiceSpec } from '../../proto/types.js';
-import { CONVERTS_DATA_LABEL, STACK_LABEL } from '../labels.js';
+import { CACHE_LABEL, CONVERTS_DATA_LABEL, STACK_LABEL } from '../labels.js';
 import { isAppUpgrade, isSameImage } from './definition.js';
 
 interface Settings {
@@ -46,6 +46,7 @@ test('app upgrades: a new image is one if the service writes data, or uses a dat
   const cases: Record<string, Settings> = {
     'a volume': { mounts: volume('/var/www/html') },
     'a host folder with state': { mounts: folder('/data') },
+    'an anonymous volume with state': { mounts: [{ type: 'volume', target: '/data' }] },
     depends_on: { needs: 'db' },
     'an address in a variable': { env: ['DATABASE_URL=postgres://app@db/app'] },
     'a migration that uses the database': { awaits: 'api' },
@@ -58,7 +59,8 @@ test('app upgrades: a service without data of its own has none', () => {
   const cases: Record<string, Settings> = {
     'no mounts': {},
     'a read-only volume': { mounts: [{ type: 'volume', source: 'shop_data', target: '/data', read_only: true }] },
-    'an anonymous volume': { mounts: [{ type: 'volume', target: '/data' }] },
+    'an anonymous volume with code': { mounts: [{ type: 'volume', target: '/app/vendor' }] },
+    'an anonymous cache': { mounts: [{ type: 'volume', target: '/data' }], labels: { [CACHE_LABEL]: '/data' } },
     'a cache': { mounts: volume('/var/cache/app') },
     'a host folder with media': { mounts: folder('/movies') },
     'a dependency that may be a cache': { needs: 'cache' },

@@ -1,5 +1,5 @@
 /** Decides which changes are app upgrades: those that give another image to a service that may convert its data. */
-import type { ServiceSpec } from '../../proto/types.js';
+import type { ServiceSpec, Volume } from '../../proto/types.js';
 import { areOverlapping, isHostFolder, listDirectoryMounts, type DirectoryMount } from '../directories/directory.js';
 import { hasBuiltImage } from '../directories/programs.js';
 import { isDatabasePath, recognizeContainerServer } from '../directories/servers.js';
@@ -9,7 +9,9 @@ import { getSettingsText, mentionsServiceHost } from '../disruption/callers.js';
 import { getImageDigest, toFullImageName, withoutDigest } from '../image/reference.js';
 import { ARCHIVE_LABEL, CONVERTS_DATA_LABEL, STACK_LABEL, STANDBY_LABEL } from '../labels.js';
 import { isReproducibleVolume } from '../project/mounts.js';
+import { keepsAnonymousVolume, normalizeMountTarget } from '../volume/anonymous.js';
 import { buildFirstSlotTask } from '../volume/policy.js';
+import { findMemoryStore } from '../volume/write-gaps.js';
 
 /** `neighbors` are the services that `after` may use as its database. Others among them do no harm. */
 export const isAppUpgrade = (before: ServiceSpec, after: ServiceSpec, neighbors: readonly ServiceSpec[]): boolean =>
@@ -60,6 +62,12 @@ export const listConvertibleData = (spec: ServiceSpec, neighbors: readonly Servi
     listDataMounts(owner).map((mount) => ({ owner, mount })),
   );
 
+/** Whether the record is one of those of the data. */
+export const holdsConvertibleData = ({ name, anonymous }: Volume, { owner, mount }: ConvertibleData): boolean =>
+  mount.source === ''
+    ? anonymous?.service === owner.name && anonymous.target === mount.target
+    : name === mount.directory.volume;
+
 /** Whether the images of both services may convert the same volume or folder. */
 export function sharesConvertibleData(a: ServiceSpec, b: ServiceSpec, neighbors: readonly ServiceSpec[]): boolean {
   const others = listConvertibleData(b, neighbors);
@@ -68,12 +76,29 @@ export function sharesConvertibleData(a: ServiceSpec, b: ServiceSpec, neighbors:
   );
 }
 
-/** Uploaded project files count as a host folder does, since both mostly have settings or pages. */
+/** Uploaded project files and anonymous volumes count as a host folder does, since they mostly have settings or code. */
 function listDataMounts(spec: ServiceSpec): DirectoryMount[] {
   const task = buildFirstSlotTask(spec);
-  return listDirectoryMounts(task).filter(({ isWritable, expanded, target, directory, source }) => {
-    if (!isWritable || classifyStorage(expanded).kind === 'memory') return false;
-    return holdsData(task, target, isHostFolder(directory) || isReproducibleVolume(task, spec, source));
+  return [...listDirectoryMounts(task), ...listAnonymousMounts(spec)].filter(
+    ({ isWritable, expanded, target, directory, source }) => {
+      if (!isWritable || classifyStorage(expanded).kind === 'memory') return false;
+      return holdsData(
+        task,
+        target,
+        source === '' || isHostFolder(directory) || isReproducibleVolume(task, spec, source),
+      );
+    },
+  );
+}
+
+/** Each slot has its own volume, so the directory is named by the service and the path. */
+function listAnonymousMounts(spec: ServiceSpec): DirectoryMount[] {
+  const { container_spec: container } = spec.task_template;
+  return container.mounts.flatMap((expanded) => {
+    const target = normalizeMountTarget(expanded.target);
+    if (!keepsAnonymousVolume(spec, target) || findMemoryStore(container, target)?.isRedis) return [];
+    const directory = { volume: `of ${spec.name} at ${target}`, path: '/' };
+    return { source: '', target, directory, named: directory, isWritable: true, expanded };
   });
 }
 

@@ -6,7 +6,7 @@ import { MINUTE, parseTime, type Millis } from '../../lib/clock.js';
 import { formatCount } from '../../lib/format.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { Service, ServiceRevision, StackBackup, Task, Volume } from '../../proto/types.js';
-import { listConvertibleData } from '../app-upgrade/definition.js';
+import { holdsConvertibleData, listConvertibleData } from '../app-upgrade/definition.js';
 import { findCurrentAppUpgrade } from '../app-upgrade/state.js';
 import { STACK_LABEL } from '../labels.js';
 import { formatNodeArgument } from '../node/name.js';
@@ -139,7 +139,7 @@ export function findLaterConversion(volume: Volume, { takenAt }: BackupAge, view
     return isSetFromBefore || (change !== undefined && parseTime(change.created_at) > takenAt);
   };
   const usesVolume = ({ spec }: Service): boolean =>
-    listConvertibleData(spec, specs).some(({ mount }) => mount.directory.volume === volume.name);
+    listConvertibleData(spec, specs).some((data) => holdsConvertibleData(volume, data));
   const converter = services.find((service) => (hasMigrated(service) || wasUpgraded(service)) && usesVolume(service));
   return converter && `${converter.spec.name} may have converted the data in ${volume.name} after its last backup`;
 }

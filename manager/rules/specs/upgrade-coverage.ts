@@ -1,5 +1,9 @@
 /** Decides which of the data that an app upgrade may convert would be in the backup set before it. Pure. */
-import { listConvertibleData, type ConvertibleData } from '../../../model/app-upgrade/definition.js';
+import {
+  holdsConvertibleData,
+  listConvertibleData,
+  type ConvertibleData,
+} from '../../../model/app-upgrade/definition.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { findWrittenBackupPolicy, resolveStackBackup } from '../../../model/stack/backup.js';
 import { isBuiltIn } from '../../../model/volume/built-in.js';
@@ -31,14 +35,17 @@ export function computeUpgradeCoverage(
 ): UpgradeCoverage {
   const stack = spec.labels[STACK_LABEL] ?? '';
   const policy = findUpgradePolicy(view, spec);
-  const listRecords = ({ mount }: ConvertibleData): Volume[] => [...view.volumes.byName(mount.directory.volume)];
+  const listRecords = (data: ConvertibleData): Volume[] =>
+    [...view.volumes.byName(data.mount.directory.volume), ...view.volumes.byOwner(data.owner.name)].filter((volume) =>
+      holdsConvertibleData(volume, data),
+    );
   // As after a first image that could not be pulled.
   const isEmpty = (data: ConvertibleData): boolean =>
     listRecords(data).length > 0 && listRecords(data).every(({ has_data, has_driver }) => !has_data && !has_driver);
   const isCovered = ({ owner, mount: { source } }: ConvertibleData): boolean =>
     policy !== undefined &&
     owner.labels[STACK_LABEL] === stack &&
-    findUntrackedReason(owner, source) === undefined &&
+    (source === '' || findUntrackedReason(owner, source) === undefined) &&
     !(isBuiltIn(policy) && resolveStackBackup(owner, view.cluster())?.excluded.includes(source));
   const data = listConvertibleData(spec, neighbors).filter((each) => !isExcluded(each) && !isEmpty(each));
   const covered = data.filter(isCovered);
