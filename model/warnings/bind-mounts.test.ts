@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { makeNode } from '../../proto/objects.js';
 import { SHARED_PATHS_LABEL, STACK_LABEL } from '../labels.js';
-import { bound, db, h1, h2, named, record, taskOf, warnings, withFolder } from './testing/cluster.js';
+import { bound, db, h1, h2, named, record, risks, taskOf, warnings, withFolder } from './testing/cluster.js';
 
 const folder = bound('/srv/db');
 const PINNED = { on: 'node.hostname==h1' };
@@ -34,6 +34,16 @@ test('a task that returns to its folder needs no warning, until its service gets
     await warnings(db([folder], several), { ...setting, nodes: [h1, withFolder(h2, { shared: true })] }),
     '',
   );
+});
+
+test('more replicas need consent if they would split what the service has written to its folder', async () => {
+  const write_records = [{ service: 'db', path: '/srv/db', start_epoch: 1, change_epoch: 1 }];
+  const nodes = [h1, makeNode({ ...h2, description: { ...h2.description, write_records } })];
+  const scale = (mount: typeof folder, setting = { nodes }) =>
+    risks(db([mount], several), { before: db([mount]), ...setting });
+  assert.match(await scale(folder), /^SPLIT_DATA db: its tasks can run on several nodes[^\n]*$/);
+  assert.match(await scale({ ...folder, target: '/var/log/db' }), /^db: its tasks can run/);
+  assert.match(await scale(folder, { nodes: [h1, h2] }), /^db: its tasks can run/);
 });
 
 test('a new service is told if it has written to its folder on several hosts', async () => {

@@ -9,17 +9,21 @@ import { formatShortList } from '../../lib/short-list.js';
 import { isSameMessage } from '../../proto/objects.js';
 import type { Node, ServiceSpec } from '../../proto/types.js';
 import { isSameDirectory, resolveDevice } from '../directories/directory.js';
+import { holdsData } from '../directories/state.js';
+import { findHostFolder } from '../directories/storage.js';
 import { isWritten } from '../directories/write-records.js';
 import { listUnsharedFolders } from '../host-paths/binds.js';
 import { cleanPath, findHostPathEntry, getHostPathState } from '../host-paths/entries.js';
 import { STACK_LABEL } from '../labels.js';
 import { formatSetting } from '../service/label-settings.js';
 import { getNodeName } from '../node/name.js';
+import { createQuestion } from '../questions/question.js';
 import { fetchForecastOrEmpty, type ChangeForecast } from '../service/forecast.js';
 import { isSoleUser } from '../volume/binding.js';
 import { buildFirstSlotTask } from '../volume/policy.js';
 import { listLeftFolderWarnings, listPathsLeftBehind } from './host-folders.js';
 import type { ProposedChanges, WarningRuleAccess } from './proposal.js';
+import type { Risk } from './risk.js';
 import {
   listRequiredVolumes,
   listAllowedNodes,
@@ -35,12 +39,24 @@ export async function listBindMountWarnings(proposal: ProposedChanges, access: W
   if (changes.length === 0) return [];
   const updates = changes.flatMap(({ spec, before }) => (before ? [spec] : []));
   const forecast = proposal.forecast ?? (await fetchForecastOrEmpty(updates, access));
-  const context = changes.some(mayAffectPlacement) ? await fetchVolumeContext(access) : undefined;
+  const context = changes.some(({ before }) => !before) ? await fetchVolumeContext(access) : undefined;
   return changes.flatMap((change) => {
     const moves = listMovedTaskWarnings(change.spec, forecast);
     if (moves.length > 0 || !context) return moves;
-    return [...listUnpinnedFolderWarnings(change, context), ...listRivalCopyWarnings(change, context)];
+    return listRivalCopyWarnings(change, context);
   });
+}
+
+export async function listUnpinnedFolderRisks(
+  { services }: ProposedChanges,
+  access: WarningRuleAccess,
+): Promise<Risk[]> {
+  const changes = services.filter(
+    (change) => listNodeLocalFolders(change.spec).length > 0 && mayAffectPlacement(change),
+  );
+  if (changes.length === 0) return [];
+  const context = await fetchVolumeContext(access);
+  return changes.flatMap((change) => findUnpinnedFolderRisk(change, context) ?? []);
 }
 
 /** Returns no folders for a global service, whose tasks never change their node. */
@@ -98,22 +114,21 @@ function listRemainingWriterWarnings(
   ];
 }
 
+const hasWrittenTo = ({ name }: ServiceSpec, node: Node, path: string): boolean =>
+  !getHostPathState(node, path).shared &&
+  (node.description?.write_records ?? []).some(
+    (record) =>
+      record.service === name && isWritten(record) && isSameDirectory(resolveDevice(record), { volume: '', path }),
+  );
+
 /**
  * Warns if a new service has written to its folder on several hosts, as under earlier swarms. Its task gets the copy
  * that was used last, which need not descend from the others.
  */
 function listRivalCopyWarnings({ spec, before }: ProposedChange, context: VolumeWarningContext): Warning[] {
   if (before || spec.mode.replicated?.replicas !== 1) return [];
-  const hasWrittenTo = (node: Node, path: string): boolean =>
-    !getHostPathState(node, path).shared &&
-    (node.description?.write_records ?? []).some(
-      (record) =>
-        record.service === spec.name &&
-        isWritten(record) &&
-        isSameDirectory(resolveDevice(record), { volume: '', path }),
-    );
   return listNodeLocalFolders(spec).flatMap((folder) => {
-    const writers = listEligibleNodes(spec, context).filter((node) => hasWrittenTo(node, cleanPath(folder)));
+    const writers = listEligibleNodes(spec, context).filter((node) => hasWrittenTo(spec, node, cleanPath(folder)));
     if (writers.length < 2) return [];
     return createWarning(
       'rival_folder_copies',
@@ -124,26 +139,31 @@ function listRivalCopyWarnings({ spec, before }: ProposedChange, context: Volume
 }
 
 /**
- * Warns that tasks may run on several nodes, each with its own folder. Warns only once: when the service first mounts
- * the folder, or loses whatever has pinned it to one node.
+ * Says that tasks may run on several nodes, each with its own folder. It does so only once: when the service first mounts
+ * the folder, or loses whatever has pinned it to one node. That is a question if it has written data there.
  */
-function listUnpinnedFolderWarnings({ spec, before }: ProposedChange, context: VolumeWarningContext): Warning[] {
+function findUnpinnedFolderRisk({ spec, before }: ProposedChange, context: VolumeWarningContext): Risk | undefined {
   const alreadyUnpinned = before ? listUnpinnedFolders(before, context) : [];
   const folders = listUnpinnedFolders(spec, context).filter((folder) => !alreadyUnpinned.includes(folder));
-  if (folders.length === 0) return [];
+  if (folders.length === 0) return undefined;
   const constraint = `node.hostname==${(before && findPinnedNode(before, context)?.description?.hostname) || 'NODE'}`;
   const pinAdvice =
     spec.labels[STACK_LABEL] === undefined
       ? `"swarm service update --constraint-add ${shellQuote(constraint)} ${shellQuote(spec.name)}"`
       : `"${constraint}" under deploy.placement.constraints`;
-  return [
-    createWarning(
-      'unpinned_folder',
-      `${spec.name}: its tasks can run on several nodes, and each uses the ${formatShortList(folders)} of its own host. ` +
-        `For a single copy of the data, use a named volume, or keep the service on one node with ${pinAdvice}. ` +
-        `If all nodes have the same files there, give it ${formatSetting('x-shared-paths', folders)}`,
-    ),
-  ];
+  const text =
+    `${spec.name}: its tasks can run on several nodes, and each uses the ${formatShortList(folders)} of its own host. ` +
+    `For a single copy of the data, use a named volume, or keep the service on one node with ${pinAdvice}. ` +
+    `If all nodes have the same files there, give it ${formatSetting('x-shared-paths', folders)}`;
+  const task = buildFirstSlotTask(spec);
+  const splitsData = spec.task_template.container_spec.mounts.some((mount) => {
+    const path = cleanPath(findHostFolder(mount) ?? '');
+    const isUnpinned = folders.some((folder) => cleanPath(folder) === path);
+    return (
+      isUnpinned && holdsData(task, mount.target, false) && context.nodes.some((node) => hasWrittenTo(spec, node, path))
+    );
+  });
+  return splitsData ? createQuestion('SPLIT_DATA', [spec.name], text) : createWarning('unpinned_folder', text);
 }
 
 /**

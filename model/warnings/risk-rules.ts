@@ -5,6 +5,7 @@
 import type { ImageSummaries } from '../image/config.js';
 import type { Question } from '../questions/question.js';
 import { listAnonymousVolumeRisks } from './anonymous-volumes.js';
+import { listUnpinnedFolderRisks } from './bind-mounts.js';
 import { listComposeRisks } from './compose.js';
 import { listHostnameRisks } from './hostnames.js';
 import { fetchChangedImages } from './images.js';
@@ -20,6 +21,7 @@ const RULES: readonly RiskRule[] = [
   listRuleBypassRisks,
   listDroppedRuleRisks,
   listUnsharedVolumeRisks,
+  listUnpinnedFolderRisks,
   listAnonymousVolumeRisks,
   listHostnameRisks,
   listPostgresRisks,
