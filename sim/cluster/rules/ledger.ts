@@ -238,7 +238,7 @@ export class Ledger implements DiskObserver {
   }
   /** Whether a service has several tasks under the name, each with its own copy. */
   #isSpread(name: string): boolean {
-    return this.#servicesOf(name).some((spec) => sourceOf(spec) === name && hasOwnCopies(spec));
+    return [...this.#cluster.view.services.values()].some((each) => sourceOf(each.spec) === name && hasOwnCopies(each));
   }
   #servicesOf(name: string): ServiceSpec[] {
     const slots = (spec: ServiceSpec): number[] => Array.from({ length: replicasOf(spec) }, (_, at) => at + 1);

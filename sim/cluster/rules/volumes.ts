@@ -33,7 +33,7 @@ export class VolumeRules {
         const { object: volume } = event;
         rule(!findCopyOnNode(volume, volume.node_id), 'one true copy', () => JSON.stringify(volume));
       } else if (event.kind === 'service' && event.action === 'update') {
-        if (hasOwnCopies(event.old.spec)) this.#spreadUntil.set(event.object.id, this.#clock.now());
+        if (hasOwnCopies(event.old)) this.#spreadUntil.set(event.object.id, this.#clock.now());
       } else if (event.kind === 'task' && event.action === 'update' && isPlaced(event.object) && !isPlaced(event.old)) {
         // A slow leader may place a task while the change of its service is on its way through raft.
         const { service_id, status } = event.object;
@@ -87,8 +87,8 @@ function checkAssignment(view: StoreView, task: Task, wasSpread: boolean): void 
 }
 
 function isSpread({ service_id }: Task, name: string, view: StoreView): boolean {
-  const spec = view.services.get(service_id)?.spec;
-  return name === DATA && spec !== undefined && hasOwnCopies(spec);
+  const service = view.services.get(service_id);
+  return name === DATA && service !== undefined && hasOwnCopies(service);
 }
 const isBound = (task: Task, { name, services }: Volume, view: StoreView): boolean =>
   services.includes(task.service_name) && !isSpread(task, name, view);

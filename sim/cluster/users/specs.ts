@@ -6,14 +6,15 @@ import { isJob } from '../../../model/service/mode.js';
 import type { BackupPolicyInput } from '../../../proto/gen/swarm/v1/BackupPolicy.js';
 import type { RouteInput } from '../../../proto/gen/swarm/v1/Route.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
-import type { Service, ServiceSpec, Task } from '../../../proto/types.js';
+import type { Service, Task } from '../../../proto/types.js';
+import { resolveSharing, type SharingService } from '../../../model/volume/binding.js';
 import type { Dice } from '../../dice.js';
 
 /** The only volume whose services choose `empty`. All others wait for their data. */
 export const LOOSE = 'loose';
 /** The only volume that all its services share, with any number of tasks. */
 export const UPLOADS = 'uploads';
-/** The only service whose tasks may have several copies of one volume, and that volume. Its user turns `x-shared` on and off. */
+/** The only service whose tasks may have several copies of one volume, and that volume. Its user leaves `x-shared` unset, or turns it on and off. */
 export const [DATABASE, DATA] = ['db', 'data'];
 /** The volumes of a project's folders. One starts empty. The other has defaults, and binds no task until one writes. */
 export const [DATA_FOLDER, SEEDED_FOLDER] = ['app_project.data', 'app_project.conf'];
@@ -136,7 +137,7 @@ export class Specs {
         container_spec: { image: dice.pick(SOUND), stop_grace_period: millisToNanos(GRACE), mounts },
         restart_policy: { condition: 'any', delay: dice.pick([0, 1]) * SECOND },
       },
-      volumes: [{ source: DATA, on_loss, separate_copies: true, backup: this.#backup() }],
+      volumes: [{ source: DATA, on_loss, separate_copies: dice.chance(600), backup: this.#backup() }],
     };
   }
   #backup(): BackupPolicyInput {
@@ -213,9 +214,11 @@ export const nodesIn = (view: StoreView): number => [...view.nodes.values()].len
 export const hasHostPort = ({ endpoint_spec }: ServiceSpecInput): boolean =>
   endpoint_spec?.ports?.some(({ publish_mode }) => publish_mode === 'host') ?? false;
 
-/** Whether it has several replicas, and its user has not asked that they share their volume. The database then asks for copies. */
-export const hasOwnCopies = ({ mode, volumes }: ServiceSpec): boolean =>
-  (mode.replicated?.replicas ?? 1) > 1 && !volumes.some(({ shared_by_tasks }) => shared_by_tasks);
+/** Whether it has several replicas that share their volume neither on request nor by default. */
+export function hasOwnCopies(service: SharingService): boolean {
+  const { mode, volumes } = resolveSharing(service);
+  return (mode.replicated?.replicas ?? 1) > 1 && !volumes.some(({ shared_by_tasks }) => shared_by_tasks);
+}
 
 export const inShort = ({ mode, task_template }: ServiceSpecInput): string => {
   const { image, mounts = [] } = task_template?.container_spec ?? {};
