@@ -3,6 +3,7 @@
  * is where the one guess is made: which new directory takes the place of which old one. A guess only asks.
  */
 import { posix } from 'node:path';
+import { makeDatasetUse } from '../../proto/blank.js';
 import { isSameMessage } from '../../proto/objects.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import { arePathsNested, isHostFolder, resolveDevice } from '../directories/directory.js';
@@ -12,10 +13,12 @@ import { containsLocation, isSameLocation, type TrackedMount } from '../director
 import { cleanPath, hasContent } from '../host-paths/entries.js';
 import { withoutDigest } from '../image/reference.js';
 import { readStackLabel } from '../labels.js';
+import { keepsAnonymousVolume } from '../volume/anonymous.js';
 import { buildFirstSlotTask } from '../volume/policy.js';
 import { hasLocalData } from '../warnings/volume-context.js';
-import { findLastUse, isData } from './admit.js';
+import { findLastUse, getDataEpoch, isData } from './admit.js';
 import { isSameDataFolder, type ServiceChange, type StackComparison } from './comparison.js';
+import { toLocation } from './reports.js';
 import { getServiceMounts, isBelow, keepsFiles, type ServiceMounts } from './service-mounts.js';
 import {
   findLastSpec,
@@ -29,6 +32,7 @@ import {
   type DataUse,
   type DataView,
 } from './use.js';
+import { listServiceWriters } from './writers.js';
 
 export type LeftData = { spec: ServiceSpec; left: DataUse } & (
   | {
@@ -183,7 +187,11 @@ function listLinkedUses(view: DataView, mount: TrackedMount): DataUse[] {
 /** Nodes record only that a directory was written, and not in which of its folders. */
 function findCoveredFolder(view: DataView, change: ServiceChange, mount: TrackedMount): LeftData | undefined {
   const { mounts, before } = change;
-  const outer = mounts.findOuter(mount);
+  const named = mounts.findOuter(mount);
+  const [anonymous] = listAnonymousUses(view, change)
+    .filter((use) => isBelow(mount, use) && (!named || isBelow(use, named)))
+    .sort((a, b) => b.target.length - a.target.length);
+  const outer = anonymous ?? named;
   if (!outer || !mounts.holdsData(outer) || !mounts.mayHoldData(mount) || mounts.isReproducible(mount))
     return undefined;
   if (listPathStates(view.nodes.values(), mount).some(({ content }) => content === 'file')) return undefined;
@@ -194,9 +202,32 @@ function findCoveredFolder(view: DataView, change: ServiceChange, mount: Tracked
     [...before, ...(findLastSpec(view, use)?.task_template.container_spec.mounts ?? [])].some(
       ({ target }) => cleanPath(target) === posix.join(use.target, folder),
     );
-  const uses = before.filter((use) => continues(mounts, outer, use) && !use.is_cache);
+  const uses = anonymous
+    ? [anonymous]
+    : before.filter((use) => named && continues(mounts, named, use) && !use.is_cache);
   const [left] = uses.some(wasCovered) ? [] : uses;
   return left && { kind: 'covered', spec: mounts.spec, mount, left };
+}
+
+/** No specification names the anonymous volumes that a service keeps, so the datasets have only their writers. */
+function listAnonymousUses(view: DataView, { stored, mounts: { spec } }: ServiceChange): DataUse[] {
+  if (!stored) return [];
+  return listServiceWriters(view, spec.name).flatMap((writer) => {
+    const { volume, target, node_id, database } = writer;
+    const isOfSlot = [...view.volumes.byName(volume)].some(({ anonymous }) => anonymous?.service === spec.name);
+    if (!isOfSlot || !keepsAnonymousVolume(spec, target)) return [];
+    const served = [...view.tasks.byService(stored.id)].filter(({ running_since }) => running_since !== '');
+    const served_epoch = served.reduce((epoch, task) => Math.max(epoch, getDataEpoch(task)), 0);
+    const use = makeDatasetUse({
+      service: spec.name,
+      owner: spec.name,
+      target,
+      node_id,
+      change_epoch: 1,
+      served_epoch,
+    });
+    return { ...use, ...toLocation(writer), database };
+  });
 }
 
 /** The mount has the files of `use`, also if the same deploy converts that folder into a volume. */
