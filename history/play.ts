@@ -6,7 +6,7 @@ import { Monitor } from './monitor.js';
 import { resumeBackups } from './operator/backups.js';
 import { backUpManagers } from './operator/hosts.js';
 import { HOME, Operator } from './operator/operator.js';
-import { recover, waitForReaders } from './operator/recovery.js';
+import { recover } from './operator/recovery.js';
 import { takeStep } from './operator/step.js';
 import type { FaultStep, Plan, Step } from './plan.js';
 import { MAIN_STACK } from './project/stack-file.js';
@@ -78,7 +78,6 @@ export async function playPlan(
     const recoveryStart = clock.now();
     if (hasStarted && (await recover(operator, monitor))) {
       await resumeBackups(operator, monitor);
-      await waitForReaders(operator, monitor);
     }
     clients.stop();
     monitor.stop();

@@ -15,7 +15,6 @@ import { isFollowing, push } from './pushes.js';
 /** The longest that the swarm waits by itself is ten minutes, for a deploy without progress. */
 const TIMEOUT: Millis = 12 * MINUTE;
 const NODE_TIMEOUT: Millis = 90 * SECOND;
-const READER_TIMEOUT: Millis = 30 * SECOND;
 const WORK_TIMEOUT: Millis = MINUTE;
 
 /** Returns whether the sites serve again. */
@@ -79,15 +78,6 @@ async function waitForWork(
   do await sleep(clock, 5 * SECOND);
   while (clock.now() < deadline && (await isBusy()));
   return true;
-}
-
-/** A reader moves to its volume's writer by itself. The operator waits briefly for that, and does nothing to help. */
-export async function waitForReaders({ backend: { clock }, project }: Operator, monitor: Monitor): Promise<void> {
-  if (!project.services.some(({ isReadOnly }) => isReadOnly)) return;
-  const isApart = async (): Promise<boolean> =>
-    (await monitor.sample())?.problems.some(({ rule }) => rule === 'volume_reader_apart') ?? false;
-  const deadline = clock.now() + READER_TIMEOUT;
-  while (clock.now() < deadline && (await isApart())) await sleep(clock, 10 * SECOND);
 }
 
 /** It may outlast its repair in the file, after a refused deploy or a rollback. `runs`: oldest first. */

@@ -11,6 +11,8 @@ export const ANONYMOUS_VOLUMES_LEVEL = 24;
 export const CONCURRENT_IMAGES_LEVEL = 24;
 /** From this level on, replicas share a named volume unless their file asks for copies. */
 export const DEFAULT_SHARING_LEVEL = 24;
+/** From this level on, a task that takes an `empty` volume to another node stops the other services on the old copy. */
+export const LEFT_COPIES_LEVEL = 24;
 /** From this level on, a node can ask Redis to save before a backup. */
 export const MEMORY_SAVES_LEVEL = 24;
 /** From this level on, encryption is required by default, so a stored `on` is a user's choice. */

@@ -27,7 +27,12 @@ export const FEATURES: readonly Feature[] = [
   { name: 'x-backup: false without a target', level: 24, indicators: ['ServiceSpec.backup_opt_out'] },
   { name: 'backups of host folders', level: 24, indicators: ['Volume.host_folder'] },
   { name: 'the pause before an upgrade', level: 24, indicators: ['Volume.upgrade_pause'] },
-  { name: 'stack restore --into', level: 24, indicators: ['RestoreStackRequest.data_only', 'StackOperation.data_only'] },
+  {
+    name: 'stack restore --into',
+    level: 24,
+    indicators: ['RestoreStackRequest.data_only', 'StackOperation.data_only'],
+  },
+  { name: 'services that leave a copy together', level: 24, indicators: ['VolumeCopy.cause=left'] },
   { name: 'x-shared: false', level: 24, indicators: ['VolumePolicy.separate_copies'] },
   { name: 'replicas that share a volume by default', level: 24, indicators: ['Service.shared_volumes'] },
   { name: 'the questions of commits', level: 24, indicators: ['FollowAttempt.missing_consents'] },

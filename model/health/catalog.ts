@@ -81,7 +81,6 @@ const DESCRIPTIONS: Record<(typeof HEALTH_RULES)[RuleGroup][number]['code'], str
   logical_slots_at_risk: 'a database with x-standby has logical replication slots, which a promotion drops',
   stale_copies: `a database with x-standby has ${limits.standby_stale_copies} or more stale copies`,
   volume_shadowed: 'a VOLUME of the image lies inside a named volume, and takes the data that is meant for it',
-  volume_reader_apart: 'a task reads another copy of a volume than the one that is written',
   volume_restored: 'a volume was restored automatically in the last hour, after its node had been removed',
   volume_copy_left: 'a failover has left a copy, or a volume is split that is unused or may start without its data',
   restore_failed: 'a volume could not be restored',

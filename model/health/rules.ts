@@ -72,13 +72,7 @@ import {
   findPendingTasks,
   findTooFewTasks,
 } from './tasks.js';
-import {
-  createDataLocationRule,
-  findCriticalSplit,
-  findRecentRestore,
-  findSeparatedReader,
-  findShadowedVolume,
-} from './volumes.js';
+import { createDataLocationRule, findCriticalSplit, findRecentRestore, findShadowedVolume } from './volumes.js';
 
 /** `path_broken` is about the network path between two nodes, and "the proxy" is a node's HTTP reverse proxy. */
 const NODE_RULES = [
@@ -238,7 +232,6 @@ const VOLUME_RULES = [
   { code: 'logical_slots_at_risk', topic: 'slots', severity: 'warning', waits: 10, find: findLogicalSlotsAtRisk },
   { code: 'stale_copies', topic: 'stale', severity: 'warning', waits: 10, find: findExcessStaleCopies },
   { code: 'volume_shadowed', topic: 'mount', severity: 'warning', waits: 1, find: findShadowedVolume },
-  { code: 'volume_reader_apart', topic: 'readers', severity: 'warning', waits: 4, find: findSeparatedReader },
   { code: 'volume_restored', topic: 'restored', severity: 'warning', waits: 0, find: findRecentRestore },
   { code: 'volume_copy_left', topic: 'split', severity: 'warning', waits: 1, find: createDataLocationRule('split') },
 ] as const satisfies readonly HealthRule<Volume>[];

@@ -4,14 +4,12 @@
  * split if another copy may have data that the copy in use lacks.
  */
 import { HOUR, parseTime } from '../../lib/clock.js';
-import type { Node, Volume } from '../../proto/types.js';
+import type { Volume } from '../../proto/types.js';
 import { getNodeName } from '../node/name.js';
-import { isDesiredToRun } from '../task/state.js';
 import { describeAutomaticRestore } from '../volume/backup-age.js';
 import { resolveOnLossPolicy } from '../volume/binding.js';
-import { isForkedCopy, mayLackData } from '../volume/copies.js';
+import { mayLackData } from '../volume/copies.js';
 import { listVolumeDoubts, type DoubtKind } from '../volume/doubts.js';
-import { listNodesToFollow } from '../volume/readers.js';
 import { formatStrayDataAdvice, listStrayData, describeStrayData } from '../volume/shadows.js';
 import type { HealthContext, HealthFinding } from './problem.js';
 
@@ -51,32 +49,6 @@ export const findCriticalSplit = (volume: Volume, context: HealthContext): Healt
   volume.in_use && mayLackData(volume) && resolveOnLossPolicy(volume, context.view.cluster()) !== 'empty'
     ? createDataLocationRule('split')(volume, context)
     : undefined;
-
-/** Finds a task that reads another copy than its volume's writers use, although their node is up. */
-export function findSeparatedReader(volume: Volume, { view, now }: HealthContext): HealthFinding | undefined {
-  if (!volume.copies.some(isForkedCopy) || resolveOnLossPolicy(volume, view.cluster()) !== 'empty') return undefined;
-  const findReadyNode = (id: string): Node[] => {
-    const node = view.nodes.get(id);
-    return node?.status.state === 'ready' ? [node] : [];
-  };
-  const services = volume.services.flatMap((name) => view.services.byName(name) ?? []);
-  const tasks = services.flatMap(({ id }) => [...view.tasks.byService(id)]).filter(isDesiredToRun);
-  for (const reader of tasks.filter(({ status }) => status.state === 'running')) {
-    const nodeIds = listNodesToFollow(reader, volume, tasks, view.services);
-    const [own] = findReadyNode(reader.node_id).map(getNodeName);
-    const [target] = nodeIds.flatMap(findReadyNode).map(getNodeName);
-    if (own === undefined || target === undefined || nodeIds.includes(reader.node_id)) continue;
-    return {
-      title: `volume ${volume.id} has a reader on another copy`,
-      text: `${reader.service_name} reads volume ${volume.name} on node ${own}, so it does not see the files that are written on ${target}`,
-      advice:
-        `It moves to ${target} by itself, unless it cannot run there, or data or another service keeps it on ${own}. ` +
-        'If it stays, constrain all services of the volume to one node that can run them',
-      since: now,
-    };
-  }
-  return undefined;
-}
 
 /** Long enough for every alert channel. Nothing is left to decide, so the problem ends by itself. */
 const RESTORE_REPORTED_FOR = HOUR;

@@ -46,13 +46,13 @@ export const isServiceBoundTo = ({ services, spread_services }: Volume, service:
   services.includes(service) || spread_services.includes(service);
 
 /**
- * Whether a task that uses this copy may keep using it. Only the stack file option `x-on-loss: empty` creates such a
+ * Whether a task may start on this copy again. Only the stack file option `x-on-loss: empty` creates such a
  * copy: it lets a task that cannot reach its data start on another node.
  */
 export const isForkedCopy = (copy: VolumeCopy | undefined): boolean =>
-  copy?.state === 'split' && copy.cause === 'forked';
+  copy?.state === 'split' && (copy.cause === 'forked' || copy.cause === 'left');
 
-/** Whether the node has a copy on which no task may run. */
+/** Whether the node has a copy on which no task may start. */
 export function hasReplacedCopyOnNode(volume: Volume, nodeId: string): boolean {
   const copy = findCopyOnNode(volume, nodeId);
   return copy !== undefined && copy.state !== 'copied' && !isForkedCopy(copy);

@@ -134,6 +134,7 @@ const SPLIT_CAUSE_TEXTS: Record<VolumeCopy['cause'], string> = {
   failed_over: 'it was the primary until a failover',
   ahead: 'it was the primary until a lagging standby was promoted',
   forked: 'tasks went on without it',
+  left: 'its services went on without it',
   guessed: 'the other copy had changed later',
   lost: 'a backup was restored in place of newer data',
   written: 'it was written after it had been replaced',

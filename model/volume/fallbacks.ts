@@ -9,7 +9,7 @@ import { getNodeName } from '../node/name.js';
 import { isForcingFailover } from './activity.js';
 import { findLatestBackupAge, type BackupAge } from './backup-age.js';
 import { isBackupReachable } from './built-in.js';
-import { isReturnedTrueCopy } from './copies.js';
+import { isForkedCopy, isReturnedTrueCopy } from './copies.js';
 import type { VolumeRecordLookup } from './joint-backup.js';
 import { listMemberVolumes, type DataStoreMembership } from './membership.js';
 import { isClone } from './standby.js';
@@ -57,7 +57,9 @@ export const countSurvivingMembers = ({ members }: DataStoreMembership, lost: Vo
 export function listFallbacks(volume: Volume, view: NodeView & VolumeRecordLookup): VolumeFallback[] {
   const { nodes } = view;
   const copies = volume.copies
-    .filter((copy) => copy.name === '' && !hasUsableSuccessor(volume, copy, nodes))
+    .filter(
+      (copy) => copy.name === '' && !hasUsableSuccessor(volume, copy, nodes) && !isUnwrittenFork(volume, copy, nodes),
+    )
     .reverse()
     .map((copy): VolumeFallback => ({ kind: 'copy', nodeId: copy.node_id, asOf: getCopyDataTime(volume, copy) }));
   const clones = volume.copies
@@ -94,6 +96,13 @@ function wasGivenUp({ history, replacement }: Volume, { state, since }: VolumeCo
   const restore = history.findLast(({ kind, state }) => kind === 'restore' && state === 'succeeded');
   const times = [restore?.ended_at, replacement?.at].map((time) => parseDataTime(time ?? ''));
   return state === 'stale' && Math.max(...times) >= parseDataTime(since);
+}
+
+/** A fork begins empty, and stays so under a reader. The lack of a write record proves that only if the volume gets any. */
+function isUnwrittenFork({ name, node_id }: Volume, copy: VolumeCopy, nodes: NodeView['nodes']): boolean {
+  const hasWriteRecord = (id: string): boolean =>
+    nodes.get(id)?.description?.write_records.some(({ volume }) => volume === name) ?? false;
+  return isForkedCopy(copy) && !hasWriteRecord(copy.node_id) && hasWriteRecord(node_id);
 }
 
 /** Whether the copy says that it was replaced by another of the record's copies, whose node is ready. */
@@ -144,12 +153,14 @@ const DISCOVERED_CAUSES: readonly VolumeCopy['cause'][] = ['found', 'guessed', '
 
 /**
  * A "returned" copy is the true copy itself, on a host that has rejoined under a new node id. An `undated` copy was
- * never the true copy.
+ * never the true copy. A forked copy may have begun empty, so it need not have the data of any earlier time.
  */
 function getCopyDataTime(volume: Volume, copy: VolumeCopy): Millis {
   if (isReturnedTrueCopy(volume, copy)) return Infinity;
   if (copy.successor) return parseDataTime(copy.successor.since);
-  return copy.undated || DISCOVERED_CAUSES.includes(copy.cause) ? -Infinity : parseDataTime(copy.since);
+  return copy.undated || isForkedCopy(copy) || DISCOVERED_CAUSES.includes(copy.cause)
+    ? -Infinity
+    : parseDataTime(copy.since);
 }
 
 const parseDataTime = (time: string): Millis => (time === '' ? -Infinity : parseTime(time));

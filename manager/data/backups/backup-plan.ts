@@ -151,7 +151,7 @@ export function findBlockingSplit(view: StoreView, volume: Volume): VolumeCopy |
   if (lastGoodAt === '' || resolveOnLossPolicy(volume, view.cluster()) === 'empty') return undefined;
   return volume.copies.find(
     ({ state, cause, since, successor }) =>
-      state === 'split' && (['forked', 'guessed'].includes(cause) || successor !== null) && since > lastGoodAt,
+      state === 'split' && (['forked', 'left', 'guessed'].includes(cause) || successor !== null) && since > lastGoodAt,
   );
 }
 

@@ -25,7 +25,6 @@ import {
   withTrueCopy,
 } from '../../../model/volume/copies.js';
 import { parseMarkEpoch, isSameCopy } from '../../../model/volume/marks.js';
-import { writesToVolume } from '../../../model/volume/names.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import { withPredecessorsSettled } from '../../../model/volume/successors.js';
 import { listTmpfsVolumes } from '../../../model/volume/tmpfs.js';
@@ -73,7 +72,7 @@ export function applySurveyAnswer(
   const copies = stored.copies.flatMap((copy) => {
     if (copy.node_id !== nodeId) return copy;
     const updated = updateCopy(stored, copy, found.get(copy.name || stored.name), now);
-    return updated ?? (isForkInUseByReader(view, stored, copy) ? copy : []);
+    return updated ?? (isForkInUse(view, stored, copy) ? copy : []);
   });
   const finding = getFinding(view, stored, found);
   /**
@@ -91,13 +90,11 @@ export function applySurveyAnswer(
   return withPredecessorsSettled(withFoundCopy(volume, nodeId, finding, now), formatNodeName(view, volume.node_id));
 }
 
-/** A reader's forked copy stays empty. If the record forgot it, the reader would be replaced after each survey. */
-const isForkInUseByReader = (view: StoreView, { name }: Volume, copy: VolumeCopy): boolean =>
+/** A forked copy may stay empty. If the record forgot it, its task would be replaced after each survey. */
+const isForkInUse = (view: StoreView, { name }: Volume, copy: VolumeCopy): boolean =>
   copy.name === '' &&
   isForkedCopy(copy) &&
-  [...view.tasks.byVolume(name)].some(
-    (task) => task.node_id === copy.node_id && isDesiredToRun(task) && !writesToVolume(task, name),
-  );
+  [...view.tasks.byVolume(name)].some((task) => task.node_id === copy.node_id && isDesiredToRun(task));
 
 /**
  * Returns what a node has under the volume's name. A tmpfs that the services' own stack has created, and that no service

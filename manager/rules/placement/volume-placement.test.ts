@@ -158,7 +158,7 @@ test('volumes: a fresh start avoids stale and split copies, and says so if no ot
   await c.change(buildVolumeUpdate({ ...c.volume(), node_id: '', has_data: false, copies }));
   assert.match(
     c.task('db').status.err,
-    /"swarm volume use data h1", or remove it with "swarm volume rm --force h1:data"$/,
+    /"swarm volume use data h1", or delete its data with "swarm volume rm --force h1:data"$/,
   );
   await c.setSpec('h3', { availability: 'active' });
   assert.equal(c.shown('db'), 'running on h3');
@@ -174,16 +174,6 @@ test('volumes: a new volume goes to the others of its task, and two on different
   await c.deploy('files', { mounts: ['files'], ...on('h2') });
   await c.deploy('both', { mounts: ['data', 'files'], cpus: 0.1 });
   assert.match(c.task('both').status.err, /"swarm volume move data h2"$/);
-});
-
-test('volumes: under empty, a service that must go elsewhere takes the true copy from no other', async () => {
-  const c = await withDatabase('empty');
-  await c.deploy('db', { cpus: 1 });
-  await c.deploy('big', { cpus: 2 });
-  assert.deepEqual([c.shown('big'), c.records()], ['running on h2', ['data on h1 for db, big; split on h2']]);
-  assert.match(why(c, 'big').summary, /volume data is split: h2:data .* "swarm volume use data h1"/);
-  await c.deploy('big', { image: 'app:2' });
-  assert.equal(c.shown('big'), 'running on h2', 'it continues with what it has written');
 });
 
 test('volumes: under empty, services that leave a drained node together go to one node', async () => {

@@ -7,25 +7,19 @@
  * volume. A service is "bound" to a volume if its tasks must run on the node with the true copy. A task with `run` set
  * is a one-off task from `swarm run`.
  */
+import { LEFT_COPIES_LEVEL } from '../../../model/features/levels.js';
 import { listHostBinds } from '../../../model/host-paths/binds.js';
 import type { TaskError } from '../../../model/reasons.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import { listVolumeBindings } from '../../../model/volume/binding.js';
-import {
-  findCopyOnNode,
-  isForkedCopy,
-  markSplit,
-  markStale,
-  withCopy,
-  withTrueCopy,
-} from '../../../model/volume/copies.js';
+import { findCopyOnNode, isForkedCopy, markSplit, markStale, withTrueCopy } from '../../../model/volume/copies.js';
 import { listFolderRecords, listRecordNames, listRecordsUsedByTask } from '../../../model/volume/host-folder.js';
-import { writesToVolume } from '../../../model/volume/names.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import type { Node, Service, Task, Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import { mayHaveContainer, acceptsServiceTasks } from '../tasks/task.js';
+import { getClusterLevel } from '../objects/levels.js';
+import { acceptsServiceTasks } from '../tasks/task.js';
 import { listBoundServices, listTasksOnTrueCopy } from '../volumes/find.js';
 import { findHostPathPlacement, HostPathPlacement } from '../volumes/host-path-placement.js';
 import {
@@ -35,7 +29,6 @@ import {
   isVolumeLocated,
   mayTakeCopy,
   listVolumeNeeds,
-  listWriterNodes,
   type LocatedVolumeNeed,
 } from '../volumes/needs.js';
 import { findUpgradePause } from '../volumes/upgrade-pause.js';
@@ -50,6 +43,7 @@ import {
 } from '../volumes/waits.js';
 import { findMoveRefusal } from './move-decision.js';
 import { findPlacementDelay, type PlacementDelay } from './volume-delays.js';
+import { explainStayingPeers } from './volume-peers.js';
 
 /**
  * A volume record before and after an assignment. If both are the same, the write only checks that the record has not
@@ -67,8 +61,6 @@ export interface VolumeWrite {
 interface VolumeBinding extends LocatedVolumeNeed {
   /** The node with the data, or undefined if there is no data yet. */
   home: string | undefined;
-  /** Where the task belongs if it only reads what other services write. Otherwise empty. */
-  writerNodes: readonly string[];
 }
 
 export class VolumePlacement {
@@ -88,11 +80,10 @@ export class VolumePlacement {
     const needs = this.#service ? listVolumeNeeds(task, this.#service, view) : [];
     this.#bindings = needs
       .filter(isVolumeLocated)
-      .map((need): VolumeBinding =>
-        hasDataNode(need.volume, view)
-          ? { ...need, home: need.volume.node_id, writerNodes: listWriterNodes(task, need, view) }
-          : { ...need, home: undefined, writerNodes: [] },
-      )
+      .map((need): VolumeBinding => ({
+        ...need,
+        home: hasDataNode(need.volume, view) ? need.volume.node_id : undefined,
+      }))
       .map((binding) =>
         binding.isStrict || !this.#lacksBindMountSource(binding) ? binding : { ...binding, isStrict: true },
       );
@@ -129,46 +120,16 @@ export class VolumePlacement {
   listPreferredNodes(): string[] {
     const { data_node_id: lastDataNodeId } = this.#task;
     if (this.#bindings.length === 0) return [lastDataNodeId];
-    const own = this.#bindings.filter(({ writerNodes }) => writerNodes.length === 0);
-    const followed = this.#bindings.filter((binding) => !own.includes(binding));
     // A forked copy is a split copy that arose because a task was allowed to start away from its data. If the slot's
-    // last task has worked on one, its successor continues there until a user decides.
-    const ranOnForkedCopy = own.some(({ volume }) => isForkedCopy(findCopyOnNode(volume, lastDataNodeId)));
-    const dataNodeIds = own.flatMap((binding) =>
+    // last task has worked on one, its successor continues there, unless other services use the true copy.
+    const ranOnForkedCopy = this.#bindings.some(
+      ({ volume, hasPeers }) => !hasPeers && isForkedCopy(findCopyOnNode(volume, lastDataNodeId)),
+    );
+    const dataNodeIds = this.#bindings.flatMap((binding) =>
       binding.home && !this.#startsBesidePredecessor(binding) ? binding.home : [],
     );
-    const readerNodeIds = followed.flatMap(({ writerNodes, home }) => [
-      ...writerNodes.filter((id) => id === lastDataNodeId),
-      ...writerNodes,
-      ...(home ? [home] : []),
-    ]);
     const copied = this.volumes.flatMap(({ copies }) => copies.filter(({ state }) => state === 'copied'));
-    return [
-      ...(ranOnForkedCopy ? [lastDataNodeId] : []),
-      ...dataNodeIds,
-      ...readerNodeIds,
-      ...copied.map(({ node_id }) => node_id),
-    ];
-  }
-  /**
-   * Returns the next best nodes: those on which other services of the task's volumes use a forked copy. Services that
-   * leave the true copy at the same time, as in a drain, would otherwise each get a copy of their own.
-   */
-  listPeerNodes(): string[] {
-    return this.#bindings.flatMap((binding) => this.#listPeerForkNodes(binding));
-  }
-  #listPeerForkNodes({ volume, name }: VolumeBinding): string[] {
-    const task = this.#task;
-    const onForks = [...this.#view.tasks.byVolume(name)].filter(
-      (other) => isDesiredToRun(other) && isForkedCopy(findCopyOnNode(volume, other.node_id)),
-    );
-    const isOwn = (other: Task): boolean => other.service_id === task.service_id;
-    // A task must not start beside a predecessor that writes to the same copy.
-    const isOccupied = (nodeId: string): boolean =>
-      onForks.some((other) => other.node_id === nodeId && isOwn(other) && bothWrite(other, task, name));
-    return onForks
-      .filter((other) => !isOwn(other) && volume.services.includes(other.service_name) && !isOccupied(other.node_id))
-      .map(({ node_id }) => node_id);
+    return [...(ranOnForkedCopy ? [lastDataNodeId] : []), ...dataNodeIds, ...copied.map(({ node_id }) => node_id)];
   }
 
   allows(nodeId: string): boolean {
@@ -228,11 +189,15 @@ export class VolumePlacement {
       return createNodeUnsuitableError(view, pinned, listOtherRejections(pinned.node_id), checkMove);
     const isCandidate = (nodeId: string): boolean =>
       (!pinned || nodeId === pinned.node_id) && listOtherRejections(nodeId).length === 0;
+    const node = [...view.nodes.values()].find(({ id }) => isCandidate(id));
+    const [peersReason] = this.#bindings.flatMap(
+      (binding) => (node && this.#explainStayingPeers(binding, node.id)) ?? [],
+    );
+    if (peersReason !== undefined) return { err: peersReason, reason_code: 'awaits_volume' };
     for (const volume of this.volumes) {
       const copy = volume.copies.find(({ node_id, name }) => name === '' && isCandidate(node_id));
       if (copy) return createOtherCopyError(view, volume, copy.node_id);
     }
-    const node = [...view.nodes.values()].find(({ id }) => isCandidate(id));
     if (!node) return undefined;
     const blocked = this.#names.flatMap((name) => findHeldVolume(view, name, node.id) ?? [])[0];
     return blocked
@@ -286,9 +251,9 @@ export class VolumePlacement {
    * only with the volume option `x-on-loss: empty` (the task may start without its data). A task with `follows` set
    * waits for its predecessor to end.
    */
-  #startsBesidePredecessor({ volume, name, isStrict }: VolumeBinding): boolean {
+  #startsBesidePredecessor({ volume, name, isStrict, hasPeers }: VolumeBinding): boolean {
     const task = this.#task;
-    if (isStrict || task.follows !== '') return false;
+    if (isStrict || hasPeers || task.follows !== '') return false;
     return listTasksOnTrueCopy(this.#view, volume).some(
       (old) =>
         old.service_id === task.service_id &&
@@ -298,17 +263,26 @@ export class VolumePlacement {
     );
   }
 
-  #findRejection({ volume, name, home, isStrict }: VolumeBinding, nodeId: string): string | undefined {
+  #explainStayingPeers({ volume, home, isStrict, hasPeers }: VolumeBinding, nodeId: string): string | undefined {
+    const movesPeers = hasPeers && !isStrict && home !== undefined && nodeId !== home;
+    return movesPeers ? explainStayingPeers(this.#view, this.#task, volume, nodeId) : undefined;
+  }
+
+  #findRejection(binding: VolumeBinding, nodeId: string): string | undefined {
+    const { volume, name, home, isStrict } = binding;
     if (nodeId === home) return undefined;
-    const { state, successor } = findCopyOnNode(volume, nodeId) ?? {};
+    const { state, cause, successor } = findCopyOnNode(volume, nodeId) ?? {};
     if (state === 'stale' || successor) return `its copy of volume ${name} is stale`;
     if (isStrict && home)
       return this.#mayTakeCopy(volume, nodeId) ? undefined : describeVolumeLocation(this.#view, volume);
     const mayUseSplit = !isStrict && (home !== undefined || nodeId === this.#task.data_node_id);
     if (state === 'split' && !mayUseSplit) return `its copy of volume ${name} is split from the true one`;
+    // A stored fork keeps its task, which may be unable to join the other services.
+    const isOwnFork = state === 'split' && cause === 'forked' && nodeId === this.#task.data_node_id;
+    if (!isStrict) return isOwnFork ? undefined : this.#explainStayingPeers(binding, nodeId);
     const isTaken = (other: Volume): boolean =>
       other.id !== volume.id && other.node_id === nodeId && other.has_data && other.services.length > 0;
-    const other = isStrict ? [...this.#view.volumes.byName(name)].find(isTaken) : undefined;
+    const other = [...this.#view.volumes.byName(name)].find(isTaken);
     return other && `its volume ${name} has the data of ${other.services.join(', ')}`;
   }
   /** Whether the node's copy may become the true copy, so that the task can run there. */
@@ -317,34 +291,15 @@ export class VolumePlacement {
   }
 
   /** Returns the record as it must be once the task is assigned to the node. */
-  #withAssignment({ volume, name, home, writerNodes }: VolumeBinding, nodeId: string, now: string): Volume {
+  #withAssignment(binding: VolumeBinding, nodeId: string, now: string): Volume {
+    const { volume, home, hasPeers } = binding;
     if (nodeId === volume.node_id) return volume;
     if (this.#mayTakeCopy(volume, nodeId)) return withTrueCopy(volume, { nodeId, oldCopy: markStale(now), now });
-    const isWritingService = writesToVolume(this.#task, name) && this.#task.job_iteration === null && !this.#task.run;
-    const staysOnTrueCopy = (other: Task): boolean =>
-      other.service_id !== this.#task.service_id &&
-      other.job_iteration === null &&
-      !other.run &&
-      isDesiredToRun(other) &&
-      mayHaveContainer(other, this.#view) &&
-      (writesToVolume(other, name) || !isWritingService);
-    // Another service that works on the true copy must find it there again after a restart, so the true copy does not
-    // move. But a reader neither takes it from the writers, nor keeps it from them.
-    if (writerNodes.length > 0 || listTasksOnTrueCopy(this.#view, volume).some(staysOnTrueCopy)) {
-      if (isForkedCopy(findCopyOnNode(volume, nodeId))) return volume;
-      return withCopy(volume, {
-        ...findCopyOnNode(volume, nodeId),
-        node_id: nodeId,
-        since: now,
-        ...markSplit('forked'),
-      });
-    }
+    if (this.#explainStayingPeers(binding, nodeId) !== undefined) return volume; // the task stays on its fork
+    const cause = hasPeers && getClusterLevel(this.#view) >= LEFT_COPIES_LEVEL ? 'left' : 'forked';
     // The mark only has to be random, so the task's id will do.
     const mark = this.#task.id;
-    return withTrueCopy(
-      { ...volume, has_data: home !== undefined },
-      { nodeId, mark, oldCopy: markSplit('forked'), now },
-    );
+    return withTrueCopy({ ...volume, has_data: home !== undefined }, { nodeId, mark, oldCopy: markSplit(cause), now });
   }
 }
 

@@ -16,16 +16,15 @@ import {
   sharesVolumeName,
   type VolumeBinding,
 } from '../../../model/volume/binding.js';
-import { findCopyOnNode, hasReplacedCopyOnNode } from '../../../model/volume/copies.js';
+import { findCopyOnNode, hasReplacedCopyOnNode, isForkedCopy } from '../../../model/volume/copies.js';
 import { writesToRecord } from '../../../model/volume/host-folder.js';
 import { resolveNodeIndependentVolumeName, writesToVolume, type MountingTask } from '../../../model/volume/names.js';
 import { listNamedVolumeSources } from '../../../model/volume/policy.js';
-import { listNodesToFollow } from '../../../model/volume/readers.js';
 import { makeVolumePolicy } from '../../../proto/blank.js';
 import type { Service, ServiceSpec, Task, Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import { isOnLostNode } from '../tasks/task.js';
-import { hasUsedTrueCopy, listTasksOnTrueCopy } from './find.js';
+import { isOnLostNode, listSlotTasks } from '../tasks/task.js';
+import { hasUsedTrueCopy, listBoundServices, listTasksOnTrueCopy } from './find.js';
 
 /** A volume whose true copy a task needs. */
 export interface VolumeNeed extends VolumeBinding {
@@ -33,6 +32,8 @@ export interface VolumeNeed extends VolumeBinding {
    * If true, the task waits for the true copy. Otherwise it may start on another node, and the copies diverge (split).
    */
   isStrict: boolean;
+  /** Set if the task is not strict, and other services use the volume too. They all move together. */
+  hasPeers: boolean;
   /** Whether the task may write to the volume at the same time as other tasks of its service. */
   isShared: boolean;
 }
@@ -42,11 +43,13 @@ export interface LocatedVolumeNeed extends VolumeNeed {
 
 export function listVolumeNeeds(task: MountingTask, service: Service, view: StoreView): VolumeNeed[] {
   const spec = resolveSharing(service);
-  return listVolumeBindings(task, service, view).map((binding) => ({
-    ...binding,
-    isStrict: requiresTrueCopy(binding, task, spec, view),
-    isShared: sharesVolumeName(spec, binding.name, task),
-  }));
+  const isPeer = (other: Service): boolean => other.id !== service.id && !isJob(other.spec);
+  return listVolumeBindings(task, service, view).map((binding) => {
+    const { name, volume } = binding;
+    const isStrict = requiresTrueCopy(binding, task, spec, view);
+    const hasPeers = !isStrict && volume !== undefined && listBoundServices(view, volume).some(isPeer);
+    return { ...binding, isStrict, hasPeers, isShared: sharesVolumeName(spec, name, task) };
+  });
 }
 
 /** Whether the store knows where the volume is: the nodes have reported which of them have it (`survey`). */
@@ -133,17 +136,16 @@ export const findHeldVolume = (view: StoreView, name: string, nodeId: string): V
   [...view.volumes.byName(name)].find(({ hold, node_id }) => hold && nodeId !== '' && node_id === nodeId);
 
 /**
- * Whether the task runs on a copy that has been replaced, or that the volume's record does not list. A task may use a
- * copy on which it was allowed to start away from its data (the volume option `x-on-loss: empty`).
+ * Whether the task runs on a copy that has been replaced, or that the volume's record does not list. A task may stay on a
+ * forked copy. On one that the volume's services have left, it stays only until its successor takes over.
  */
-export function isOnWrongCopy(task: Task, { volume }: LocatedVolumeNeed): boolean {
+export function isOnWrongCopy(task: Task, { volume }: LocatedVolumeNeed, view: StoreView): boolean {
   if (task.node_id === '' || task.node_id === volume.node_id) return false;
-  if (findCopyOnNode(volume, task.node_id)) return hasReplacedCopyOnNode(volume, task.node_id);
+  const copy = findCopyOnNode(volume, task.node_id);
+  if (isForkedCopy(copy) && copy?.cause === 'left')
+    return !listSlotTasks(view, task).some((other) => isDesiredToRun(other) && other.node_id !== task.node_id);
+  if (copy) return hasReplacedCopyOnNode(volume, task.node_id);
   // The record knows no copy on the task's node. A job's task that has already started is tolerated, since it may have
   // started before the job was required to use the true copy.
   return task.job_iteration === null || !hasStarted(task);
 }
-
-/** Returns where the task belongs as a reader. It is empty for a task that must use the true copy anyway. */
-export const listWriterNodes = (task: Task, { volume, isStrict }: LocatedVolumeNeed, view: StoreView): string[] =>
-  isStrict ? [] : listNodesToFollow(task, volume, view.tasks.byVolume(volume.name), view.services);

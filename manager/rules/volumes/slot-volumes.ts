@@ -45,7 +45,7 @@ export function findVolumeStopReason(task: Task, service: Service, view: StoreVi
   if (task.node_id === '' || hasTerminated(task)) return undefined;
   const wrongCopy = listVolumeNeeds(task, service, view)
     .filter(isVolumeLocated)
-    .find((need) => isOnWrongCopy(task, need));
+    .find((need) => isOnWrongCopy(task, need, view));
   if (wrongCopy) return createReplacedCopyError(wrongCopy.volume);
   const canBeStoppedByHold = task.job_iteration === null && mayHaveContainer(task, view);
   const heldVolume = canBeStoppedByHold ? listRecordsUsedByTask(task, view).find(({ hold }) => hold) : undefined;
@@ -105,7 +105,7 @@ export function findWriteConflict(old: Task, service: Service, view: StoreView):
   const [anonymous] = next.anonymous_volumes ?? [];
   if (anonymous) return { code: 'volume', subject: anonymous.name };
   const need = listVolumeNeeds(next, service, view).find(
-    ({ name, isStrict, isShared }) => isStrict && !isShared && bothWrite(old, next, name),
+    ({ name, isStrict, hasPeers, isShared }) => (isStrict || hasPeers) && !isShared && bothWrite(old, next, name),
   );
   if (need) return { code: 'volume', subject: need.name };
   const left = findLeftDirectory(view, service, old);

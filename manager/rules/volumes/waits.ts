@@ -188,7 +188,7 @@ export function createOtherCopyError(view: StoreView, volume: Volume, nodeId: st
   return {
     err:
       `node ${node} could take the task, but its copy of volume ${volume.name} is not the true one. ` +
-      `To end the wait, choose that copy with "${use}", or remove it with "${remove}"`,
+      `To end the wait, choose that copy with "${use}", or delete its data with "${remove}"`,
     reason_code: 'awaits_volume',
   };
 }

@@ -12,6 +12,7 @@ import type { ReconcilePlan } from '../../rules/tasks/plan.js';
 import { isInPod } from '../../rules/tasks/pods.js';
 import { exitedOnItsOwn, isRunningReplica, isTaskOutdated } from '../../rules/tasks/task.js';
 import { computeWaitEnd } from '../../rules/tasks/wait.js';
+import { listVolumeNeeds } from '../../rules/volumes/needs.js';
 import type { StoreView } from '../../store/types.js';
 
 /** No event reports that other services have freed resources. This also spaces out the requests that get cancelled. */
@@ -46,11 +47,13 @@ export function canMove({ service, tasks, current, next }: MovableSlot, nodeId: 
   return fitsOnNode(view, next, nodeId) && new VolumePlacement(view, next).allows(nodeId);
 }
 
-function mayLeaveDataBehind(task: Task, { spec }: Service, view: StoreView): boolean {
+function mayLeaveDataBehind(task: Task, service: Service, view: StoreView): boolean {
+  const { spec } = service;
   const mayStayOnNode = (mount: Mount): boolean =>
     !mount.read_only && ['volume', 'driver'].includes(classifyStorage(mount).kind);
   return (
     task.spec.container_spec.mounts.some(mayStayOnNode) ||
+    listVolumeNeeds(task, service, view).some(({ hasPeers }) => hasPeers) ||
     listHostBinds(task).some((bind) => bind.writes && mustFollowData(spec, bind, task)) ||
     runsKnownServer(task, view)
   );

@@ -9,7 +9,6 @@
  * - relocate.ts: moves to other nodes
  * - pods.ts: services that share a network namespace
  * - tmpfs-moves.ts: services that share a tmpfs volume
- * - reader-moves.ts: services that read a volume that others write
  * - canary.ts: canaries, which are tasks of a new version that run beside those of the old ("stable") version
  * - update.ts, update-progress.ts and update-status.ts: rolling updates
  * - prepare-ahead.ts and start-ahead.ts: the next batch of an update
@@ -36,7 +35,6 @@ import { endTasksOfLeftNodes } from './left-nodes.js';
 import { isResuming } from './outage.js';
 import { listPodServiceNames } from './pods.js';
 import { dropPreparedTasks } from './prepare-ahead.js';
-import { requestReaderMoves } from './reader-moves.js';
 import { reconcileGlobal } from './reconcile-global.js';
 import { endEarlierRuns, endTasksOfRemovedNodes, reconcileReplicatedJob } from './reconcile-jobs.js';
 import { reconcileReplicated, markForRemoval } from './reconcile-replicated.js';
@@ -123,7 +121,7 @@ function reconcileLongRunning(plan: ReconcilePlan, service: Service): void {
   // continues here.
   if (plan.changes.length > 0) return;
   if (hasCanaries) return reconcileCanaries(plan, service, slots);
-  if (requestTmpfsMove(plan, service) || requestReaderMoves(plan, service, slots)) return;
+  if (requestTmpfsMove(plan, service)) return;
   relocateService(plan, service, slots, () => countTurnsTaken(plan, service, slots));
   if (plan.changes.length > 0 || plan.waits) return;
   const wasDeferred = isUpdateDeferred(service);

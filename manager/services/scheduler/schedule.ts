@@ -337,8 +337,7 @@ class SchedulingPass {
 
   /** Returns whether the task was assigned to a node with its data. */
   #assignToDataNode(task: Task, requirements: TaskRequirements, placement: VolumePlacement): boolean {
-    const nodeIds = [...placement.listPreferredNodes(), ...placement.listPeerNodes()];
-    const dataNodes = nodeIds.flatMap((id) => this.#state.nodes.get(id) ?? []);
+    const dataNodes = placement.listPreferredNodes().flatMap((id) => this.#state.nodes.get(id) ?? []);
     const dataNode = dataNodes.find((info) => placement.allows(info.id) && this.#fits(task, requirements, info));
     if (dataNode) this.#assign(task, dataNode, ASSIGNED_MESSAGE);
     return dataNode !== undefined;

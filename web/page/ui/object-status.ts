@@ -80,7 +80,6 @@ export const RULE_LABELS: Record<string, string> = {
   logical_slots_at_risk: 'Slots at risk',
   stale_copies: 'Old copies',
   volume_shadowed: 'Wrong mount path',
-  volume_reader_apart: 'Reader apart',
   volume_bypassed: 'Data not in use',
   volume_split: 'Split',
   volume_restored: 'Restored',

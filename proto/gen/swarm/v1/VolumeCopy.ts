@@ -13,6 +13,7 @@ export const _swarm_v1_VolumeCopy_Cause = {
   found: 'found',
   failed_over: 'failed_over',
   ahead: 'ahead',
+  left: 'left',
 } as const;
 
 export type _swarm_v1_VolumeCopy_CauseInput =
@@ -32,6 +33,8 @@ export type _swarm_v1_VolumeCopy_CauseInput =
   | 6
   | 'ahead'
   | 7
+  | 'left'
+  | 8
 
 export type _swarm_v1_VolumeCopy_Cause = typeof _swarm_v1_VolumeCopy_Cause[keyof typeof _swarm_v1_VolumeCopy_Cause]
 
