@@ -22,7 +22,7 @@ export class AlertWorld extends DeployWorld {
 
   static override async start(): Promise<AlertWorld> {
     const world = new AlertWorld();
-    await world.createCluster();
+    await world.createCluster({ default_backups_off: true }); // its leader has no loops for backups
     for (const id of ['n1', 'n2', 'n3']) await world.addNode(id, { spec: { name: id } });
     await world.addNetwork('ingress');
     await world.addChannel('ops');

@@ -66,7 +66,7 @@ export class DeployWorld extends World {
 
   static async start(): Promise<DeployWorld> {
     const world = new DeployWorld();
-    await world.createCluster();
+    await world.createCluster({ default_backups_off: true }); // its leader has no loops for backups
     await world.addNode('n1');
     await world.addNetwork('ingress');
     await world.changeLeader();

@@ -33,7 +33,7 @@ function findOffer(world: UpgradeWorld): { set: string; advice: string } | undef
 }
 
 test('an earlier image that fails on its data: status names the later image, however the earlier one came', async () => {
-  const [accepted, settings] = [{ values: ['EARLIER_IMAGE'] }, { stack_backup: null }];
+  const [accepted, settings] = [{ values: ['EARLIER_IMAGE'] }, { stack_backup: null, backup_opt_out: { stack: true } }];
   for (const goBack of [
     (world: UpgradeWorld) => world.rollBack(1, { accepted }),
     (world: UpgradeWorld) => world.update(createAppSpec('1', settings), { accepted, skip_backup: true }),
