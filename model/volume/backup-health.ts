@@ -53,7 +53,7 @@ export function listVolumeBackupProblems(volume: Volume, now: Millis, ref = volu
   const timing = { schedule: has_data ? (policy.backup?.schedule ?? '') : '', activity: getBackupActivity(volume) };
   const skip = isBuiltIn(policy.backup) ? status.skip : null;
   const problems = skip
-    ? listSkipProblems(skip, status, now)
+    ? listSkipProblems(skip, volume, now)
     : policy.backup
       ? listBackupStatusProblems(status, timing, now)
       : [];
@@ -77,12 +77,12 @@ export function listVolumeBackupProblems(volume: Volume, now: Millis, ref = volu
 /** Data that default backups have never had is only a risk. */
 function listSkipProblems(
   { had_backup, since, message }: BackupSkip,
-  status: BackupStatus,
+  { backup_status: status, stacks: [stack = ''] }: Volume,
   now: Millis,
 ): BackupProblem[] {
   if (!had_backup) return [];
   const isTransient = status.last_good_at !== '' && now < parseTime(since) + limits.default_backup_grace_ms;
-  const advice = 'Remove the cause. If the data needs no backup, give the volume "x-backup: false"';
+  const advice = `Remove the cause, and use "swarm stack backup ${shellQuote(stack)}". If the data needs no backup, give the volume "x-backup: false"`;
   return [
     {
       kind: status.last_good_at === '' ? 'removed' : 'failed',
