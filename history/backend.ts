@@ -104,7 +104,8 @@ export const FAULT_TYPES = [
 ] as const;
 
 export interface Fault {
-  readonly type: (typeof FAULT_TYPES)[number];
+  /** `full-disk`: other files leave backups room for a few copies, or none. Only the simulator has it. */
+  readonly type: (typeof FAULT_TYPES)[number] | 'full-disk';
   readonly host: string;
   /** Chooses the container, modulo their number. */
   readonly choice: number;

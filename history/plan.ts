@@ -75,6 +75,7 @@ export const listVocabulary = (): string[] => [
   ...Object.keys(TRAITS),
   'outage',
   'lost-host',
+  'full-disk',
   'upgrade',
   'app upgrade',
 ];
@@ -121,7 +122,7 @@ function drawOutage(
   const step = drawFault(dice, isPermanent ? ['power-loss'] : OUTAGE_TYPES, targets);
   const isLong = dice.chance(project.restoresOnLoss ? 900 : 300);
   const duration = isPermanent ? Infinity : isLong ? LONG_OUTAGE : SHORT_OUTAGE;
-  return { ...step, duration, ...(dice.chance(800) && { targets }) };
+  return { ...step, duration, ...(dice.chance(project.backup === 'default' ? 600 : 800) && { targets }) };
 }
 
 function mayLoseManager({ hosts, managers }: Topology, outage: Omit<FaultStep, 'number'> | undefined): boolean {
@@ -136,13 +137,20 @@ function drawUpgrades(dice: Dice, { hosts }: Topology): Omit<CommandStep, 'numbe
 }
 
 /** Traits have a random source of their own, so that they change no other draw. */
-function withTraits(seed: number, drawn: Project, only: PlanOptions['only']): [Project, TraitName[]] {
+function withTraits(
+  seed: number,
+  drawn: Project,
+  { isOutdated }: Topology,
+  only: PlanOptions['only'],
+): [Project, TraitName[]] {
   const dice = new Dice(seed + TRAIT_STREAM);
   const names: TraitName[] = [];
   let project = drawn;
   for (const name of Object.keys(TRAITS) as TraitName[]) {
     const isThrown = dice.chance(TRAITS[name].share);
-    const changed = (only?.includes(name) ?? isThrown) ? TRAITS[name].add(project, dice) : undefined;
+    // The previous release has no default backups, and refuses an opt-out.
+    const isPossible = !isOutdated || !name.endsWith(' backups');
+    const changed = isPossible && (only?.includes(name) ?? isThrown) ? TRAITS[name].add(project, dice) : undefined;
     if (changed) names.push(name);
     project = changed ?? project;
   }
@@ -182,13 +190,18 @@ export function drawPlan(seed: number, { only, steps: kept }: PlanOptions = {}):
   const topology = { ...drawTopology(dice), isOutdated: isDrawn('upgrade', 150) };
   const edits = (Object.keys(EDITS) as EditName[]).filter((name) => dice.chance(EDITS[name].share));
   const plain = drawNamingTraits(dice, drawProject(dice, topology), edits.includes('renameService'));
-  const [project, traits] = withTraits(seed, plain, only);
+  const [project, traits] = withTraits(seed, plain, topology, only);
   const commands = Object.entries(COMMANDS).filter(([name, { share }]) => isDrawn(name, share));
 
   // An automatic restore needs a long fault, so most projects that ask for one get that.
-  const hasFaults = dice.chance(project.restoresOnLoss ? 850 : 600);
+  // So does the loss of a holder, or of the data that it backs up.
+  const hasHolders = project.backup === 'default';
+  const hasFaults = dice.chance(project.restoresOnLoss || hasHolders ? 850 : 600);
   const outageShare = hasFaults ? (project.restoresOnLoss ? 900 : 200) : 0;
-  const [isLost, isAway] = [isDrawn('lost-host', outageShare / 4), isDrawn('outage', outageShare)];
+  const [isLost, isAway] = [
+    isDrawn('lost-host', hasFaults && hasHolders ? 600 : outageShare / 4),
+    isDrawn('outage', outageShare),
+  ];
   const outage = isLost || isAway ? drawOutage(dice, topology, project, isLost) : undefined;
   const drawnTypes = hasFaults ? drawSubset(dice, FAULT_TYPES, 350) : [];
   const faultTypes = only ? FAULT_TYPES.filter((type) => only.includes(type)) : drawnTypes;
@@ -205,6 +218,9 @@ export function drawPlan(seed: number, { only, steps: kept }: PlanOptions = {}):
   if (outage) insert(outage, 2);
   const faultCount = faultTypes.length === 0 ? 0 : outage ? dice.between(0, 2) : dice.between(1, 4);
   for (let count = 0; count < faultCount; count++) insert(drawFault(dice, faultTypes, topology.hosts));
+
+  if (hasHolders && isDrawn('full-disk', 300))
+    insert({ ...drawFault(dice, ['full-disk'], topology.hosts), duration: SHORT_OUTAGE }, 2);
 
   const weights = commands
     .filter(([name]) => outage?.duration !== Infinity || !MANAGER_COMMANDS.includes(name))

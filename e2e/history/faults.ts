@@ -3,7 +3,7 @@ import type { Lab } from '../lab/lab.js';
 import { isolate, type Undo } from '../lab/links.js';
 import type { EngineWatcher } from './engine-watcher.js';
 
-type LastingFault = Exclude<Fault['type'], 'cut' | 'kill-container'>;
+type LastingFault = Exclude<Fault['type'], 'cut' | 'kill-container' | 'full-disk'>;
 
 /** In the order of a boot. */
 const DAEMONS = [
@@ -31,6 +31,7 @@ export class FaultInjector {
 
   async inject({ type, choice }: Fault): Promise<Undo> {
     if (type === 'cut') return isolate(this.#lab, this.#host); // each cut has its own rules
+    if (type === 'full-disk') return () => Promise.resolve(); // the hosts of a lab share one disk
     if (type === 'kill-container') {
       await this.#enqueue(() => this.#killContainer(choice));
       return () => Promise.resolve();

@@ -2,6 +2,7 @@
 import type { History } from '../history.js';
 import { checkAvailability } from './availability.js';
 import { checkBackups, checkSuspectBackups } from './backups.js';
+import { checkPromisedBackups } from './default-backups.js';
 import { checkDurability, checkReads } from './durability.js';
 import { checkHarmlessCommands } from './effects.js';
 import { checkQuestions } from './questions.js';
@@ -19,6 +20,7 @@ const HISTORY_CHECKS = [
   checkQuestions,
   checkBackups,
   checkSuspectBackups,
+  checkPromisedBackups,
   checkRehearsals,
   checkOffers,
 ];

@@ -169,7 +169,7 @@ function findEarliestMiss(answers: readonly Answer[], miss: Miss, isIgnored: (mi
 function isOutOfReach(history: History, { host }: ContainerRun, at: Millis): boolean {
   const lately = { start: at - RESTART_TIME, end: at };
   const hinders = (fault: FaultRecord): boolean =>
-    fault.type !== 'kill-container' &&
+    !['kill-container', 'full-disk'].includes(fault.type) &&
     (fault.host === host || (history.managers.includes(fault.host) && !fault.isPermanent));
   return isAbsent(history, host, lately) || history.faults.some((fault) => hinders(fault) && overlaps(fault, lately));
 }

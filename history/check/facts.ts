@@ -78,7 +78,7 @@ export const isAbsent = ({ absences }: History, host: string, during: Interval):
 export function listSeparations({ faults, absences, managers }: History, host: string): Interval[] {
   const separates = (fault: FaultRecord): boolean =>
     fault.host === host
-      ? fault.type !== 'kill-container'
+      ? !['kill-container', 'full-disk'].includes(fault.type)
       : fault.type === 'cut' && managers.length < 3 && managers.includes(fault.host);
   const times = [...faults.filter(separates), ...absences.filter((absence) => absence.host === host)];
   const merged: Interval[] = [];
@@ -93,7 +93,7 @@ export function listSeparations({ faults, absences, managers }: History, host: s
 
 /** `stack follow` changes services only through the deploys of commits, which have records of their own. */
 export const isReadOnly = (command: CommandRecord): boolean =>
-  /^(status|node ls|join-token|service ps|stack follow)/.test(formatCommand(command));
+  /^(status|stack backups|node ls|join-token|service ps|stack follow)/.test(formatCommand(command));
 
 export const isBackup = (command: CommandRecord): boolean => /^(stack|volume) backup /.test(formatCommand(command));
 

@@ -17,7 +17,7 @@ interface VolumeKeys {
   readonly 'x-on-loss'?: VolumePolicy['onLoss'] | { action: 'restore'; after?: string; max_age?: string };
 }
 interface StackFile {
-  readonly 'x-backup'?: BackupKeys;
+  readonly 'x-backup'?: BackupKeys | false;
   readonly volumes?: Readonly<Record<string, VolumeKeys>>;
 }
 
@@ -46,8 +46,12 @@ const listFiles = (commands: readonly CommandRecord[]): { stack: string; file: S
     return { stack: args.findLast((word) => !word.startsWith('-')) ?? '', file: JSON.parse(stackFile) as StackFile };
   });
 
-export const hasBackupSets = (commands: readonly CommandRecord[], stack: string): boolean =>
-  listFiles(commands).find((each) => each.stack === stack)?.file['x-backup'] !== undefined;
+/** Whether the stack's file asks for sets, or leaves all its volumes to default backups. */
+export function hasBackupSets(commands: readonly CommandRecord[], stack: string): boolean {
+  const file = listFiles(commands).find((each) => each.stack === stack)?.file;
+  if (!file || file['x-backup'] !== undefined) return Boolean(file?.['x-backup']);
+  return !Object.values(file.volumes ?? {}).some((keys) => keys['x-backup']);
+}
 
 /** `name` may be a template with the task's slot. */
 export const isVolumeNamed = (volume: string, name: string): boolean =>
@@ -61,7 +65,7 @@ export function findVolumePolicy(commands: readonly CommandRecord[], volume: str
       [];
     if (!keys) continue;
     const { 'x-on-loss': onLoss, 'x-backup': own } = keys;
-    const backup = own === false ? undefined : (own ?? file['x-backup']);
+    const backup = own === false ? undefined : (own ?? (file['x-backup'] || undefined));
     const limits = typeof onLoss === 'object' ? onLoss : undefined;
     return {
       onLoss: typeof onLoss === 'object' ? onLoss.action : onLoss,

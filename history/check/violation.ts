@@ -31,6 +31,7 @@ export type Violation = Base &
           | 'needless question'
           | 'no effect'
           | 'no backup'
+          | 'missing backup'
           | 'false suspicion'
           | 'false alarm';
         readonly command: CommandRecord;

@@ -5,7 +5,7 @@ import { APP_VERSIONS, getAppVersion } from '../backend.js';
 import { OFFER_TIME } from '../check/versions.js';
 import { getOutput, type CommandRecord } from '../history.js';
 import { repairRelease } from '../project/edits.js';
-import { canBeUpgraded, listStorage, type Service } from '../project/project.js';
+import { canBeUpgraded, hasSetPolicy, listStorage, type Service } from '../project/project.js';
 import { findFolder, getImage, MAIN_STACK } from '../project/stack-file.js';
 import { applyRemedy, isUpgradeRestore, readRemedies } from './advice.js';
 import { hasStack } from './commands.js';
@@ -44,8 +44,8 @@ export async function upgradeApp(operator: Operator, dice: Dice): Promise<void> 
   const description = `${site.name}: version ${next.version} of its image${flaw}`;
   operator.edit({ project: { ...before, services }, description });
   const skip = dice.chance(100) ? '--no-backup' : '';
-  const rehearses = skip === '' && before.backup === 'stack' && dice.chance(500) && !updatesItself;
-  const isHarmless = wasInOrder && flaw === '' && (before.backup !== 'stack' || before.services.every(isInSets));
+  const rehearses = skip === '' && hasSetPolicy(before) && dice.chance(500) && !updatesItself;
+  const isHarmless = wasInOrder && flaw === '' && (before.backup === 'off' || before.services.every(isInSets));
   const expects = isHarmless ? listReleaseEffects(before, operator.project) : undefined;
   const flags = `--prune ${rehearses ? '--rehearse' : skip} ${dice.chance(400) ? '--rollback-on-failure' : ''}`;
   const bringImage = async (): Promise<boolean> => {

@@ -1,9 +1,10 @@
 /** The commands that the operator draws. Any of them may be refused. exclusions.ts lists the others. */
+import { SECOND, sleep, type Millis } from '../../lib/clock.js';
 import type { Dice } from '../../sim/dice.js';
 import { AUTOMATIC_ROLLBACK, ROLLBACK_TIME } from '../check/recovery.js';
 import { getOutput, type CommandRecord, type Effect } from '../history.js';
 import { applyEdit, EDITS, repairRelease } from '../project/edits.js';
-import { canShareData, type Service } from '../project/project.js';
+import { canShareData, hasSetPolicy, type Service } from '../project/project.js';
 import { findFolder, getImage, listSites, listVolumeNames } from '../project/stack-file.js';
 import { MAIN_STACK, SECOND_STACK, VARIABLE } from '../project/stack-file.js';
 import { applyRemedy, readRemedies } from './advice.js';
@@ -23,13 +24,16 @@ export interface CommandKind {
   readonly run: (operator: Operator, dice: Dice) => Promise<unknown>;
 }
 
+const FIRST_SET_TIME: Millis = 90 * SECOND;
+
 export const EXTRA_SERVICE = 'extra';
 
 export const hasStack = ({ hasSwarm, stacks }: Operator): boolean => hasSwarm && stacks.has(MAIN_STACK);
 const hasNodes = ({ hasSwarm, nodes }: Operator): boolean => hasSwarm && nodes.length > 1;
 const hasVolumes = (operator: Operator): boolean => hasStack(operator) && listVolumes(operator).length > 0;
-const hasBackups = (operator: Operator): boolean => hasVolumes(operator) && operator.project.backup !== 'none';
-const hasSets = (operator: Operator): boolean => hasStack(operator) && operator.project.backup === 'stack';
+const hasBackups = (operator: Operator): boolean =>
+  hasVolumes(operator) && !['none', 'off'].includes(operator.project.backup);
+const hasSets = (operator: Operator): boolean => hasStack(operator) && hasSetPolicy(operator.project);
 const hasRun = ({ commands }: Operator, pattern: RegExp): boolean =>
   commands.some(({ args }) => pattern.test(args.join(' ')));
 
@@ -167,6 +171,12 @@ async function backUpAll(operator: Operator): Promise<void> {
     await runExpecting(operator, line, []);
 }
 
+/** Most seeds would otherwise end before the first default set begins. */
+async function waitForDefaultSet(operator: Operator): Promise<void> {
+  await sleep(operator.backend.clock, FIRST_SET_TIME);
+  await operator.run(`stack backups ${MAIN_STACK}`);
+}
+
 function drain(operator: Operator, dice: Dice): Promise<unknown> {
   const host = dice.pick(operator.nodes);
   const flags = dice.pick(['', '--wait', '--wait', '--move-volumes', '--move-volumes --wait', '--deadline 0s']);
@@ -232,7 +242,7 @@ const STACK_COMMANDS: Record<string, CommandKind> = {
     share: 300,
     weight: 2,
     applies: hasSets,
-    run: backUpOrRestore(/^stack backup/, (_operator, dice) => [
+    run: backUpOrRestore(/^stack backup /, (_operator, dice) => [
       `stack backup ${MAIN_STACK}`,
       `stack restore ${dice.pick(['', '--yes', '--yes', '--test'])} ${MAIN_STACK}`,
     ]),
@@ -322,7 +332,7 @@ const VOLUME_COMMANDS: Record<string, CommandKind> = {
     share: 300,
     weight: 2,
     applies: hasBackups,
-    run: backUpOrRestore(/^(volume|stack) backup/, (operator, dice) => {
+    run: backUpOrRestore(/^(volume|stack) backup /, (operator, dice) => {
       const volume = pickVolume(operator, dice);
       return [`volume backup ${volume}`, `volume restore ${dice.pick(['', '', '--yes', '--test'])} ${volume}`];
     }),
@@ -415,8 +425,14 @@ export const FOLLOW_UPS: Readonly<Record<string, Omit<CommandKind, 'share'>>> = 
     applies: (operator) =>
       hasBackups(operator) &&
       operator.project.restoresOnLoss !== undefined &&
-      !hasRun(operator, /^(volume|stack) backup/),
+      !hasRun(operator, /^(volume|stack) backup /),
     run: backUpAll,
+  },
+  'first default set': {
+    weight: 24,
+    applies: (operator) =>
+      hasStack(operator) && operator.project.backup === 'default' && !hasRun(operator, /^stack backups/),
+    run: waitForDefaultSet,
   },
   init: { applies: ({ hasSwarm }) => !hasSwarm, run: init },
   restore: { applies: ({ hasSwarm, managersBackup }) => !hasSwarm && !!managersBackup, run: restoreManagers },

@@ -101,7 +101,8 @@ export interface Service {
 export interface Project {
   readonly services: readonly Service[];
   /** Where the file has `x-backup`. */
-  readonly backup: 'none' | 'stack' | 'volumes';
+  /** The files of `none` and `default` are alike, but only with `default` does the operator rely on backups. */
+  readonly backup: 'none' | 'default' | 'off' | 'stack' | 'volumes';
   /** If set, its backups have the method `freeze` in place of `stop`. */
   readonly freezes?: 'on request' | 'every minute';
   /** If set, the volumes of its sites have `x-on-loss: restore`, with this `max_age`. */
@@ -252,6 +253,8 @@ export function drawProject(dice: Dice, topology: Topology): Project {
     hasVariable: dice.chance(300),
   };
 }
+
+export const hasSetPolicy = ({ backup }: Project): boolean => backup === 'stack' || backup === 'default';
 
 export const listStorage = ({ storage, uploads }: Service): Storage[] =>
   [storage, uploads?.storage].filter((each) => each !== undefined);

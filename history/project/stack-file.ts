@@ -287,7 +287,12 @@ function renderStackFile(project: Project, options: RenderOptions): string {
   };
   const services = Object.fromEntries(project.services.map((service) => [service.name, renderService(service)]));
   const method = project.freezes && 'freeze';
-  const backup = project.backup === 'stack' ? { to: BACKUP_TARGET, method, schedule: getSchedule(project) } : undefined;
+  const backup =
+    project.backup === 'stack'
+      ? { to: BACKUP_TARGET, method, schedule: getSchedule(project) }
+      : project.backup === 'off'
+        ? false
+        : undefined;
   const secrets = hasSecret ? { [SECRET]: { file: `./${SECRET}` } } : undefined;
   return JSON.stringify({ 'x-backup': backup, services, volumes, secrets }, undefined, 2);
 }

@@ -55,11 +55,16 @@ const addBranch: AddTrait = (project) =>
     ? undefined
     : { ...project, followsBranch: true };
 
+const useDefaultBackups: AddTrait = ({ freezes: _, ...project }) => ({ ...project, backup: 'default' });
+const optOutOfBackups: AddTrait = (project) => (project.backup === 'none' ? { ...project, backup: 'off' } : undefined);
+
 /** `share`: in how many of a thousand seeds it is tried. */
 export const TRAITS = {
   'anonymous volume': { share: 180, add: addAnonymousVolume },
   replicas: { share: 300, add: addReplicas },
   push: { share: 250, add: addBranch },
   'auto update': { share: 180, add: changeOne(canBeUpgraded, () => ({ updatesItself: true })) },
+  'default backups': { share: 300, add: useDefaultBackups },
+  'no backups': { share: 400, add: optOutOfBackups },
 } satisfies Record<string, { share: number; add: AddTrait }>;
 export type TraitName = keyof typeof TRAITS;

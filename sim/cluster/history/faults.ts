@@ -2,7 +2,9 @@
 import type { Fault } from '../../../history/backend.js';
 import type { Cancel } from '../../../lib/clock.js';
 import type { Cluster } from '../cluster.js';
+import { ROOMY_DISK_BYTES } from '../host/disk.js';
 import type { Host } from '../host/host.js';
+import { BYTES } from '../host/vault.js';
 import type { Containers } from './containers.js';
 
 export class HostFaults {
@@ -38,6 +40,9 @@ export class HostFaults {
     switch (type) {
       case 'cut':
         return network.cut(host.ip, addresses);
+      case 'full-disk':
+        host.disk.backupLimit = (choice % 3) * 1.5 * BYTES;
+        return () => void (host.disk.backupLimit = ROOMY_DISK_BYTES);
       case 'stall-daemon':
         return host.daemon?.stall();
       case 'stall-engine':

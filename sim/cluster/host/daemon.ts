@@ -158,7 +158,7 @@ export class Daemon {
       probes: host.checks.probes,
       ...{ findShortcomings: undefined, disk: undefined, logHost: undefined },
       ...{ proxy: proxy && (() => proxy), sendProbe: undefined, sendSyn: undefined },
-      meter: steadyMeter(host.engine, process.clock),
+      meter: steadyMeter(host, process.clock),
       nameServer: {
         update: (records) => void (this.records = records),
         listen: () => Promise.resolve(''),

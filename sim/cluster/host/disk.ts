@@ -59,6 +59,8 @@ export interface Staged extends Content {
   isBackup: boolean;
 }
 
+export const ROOMY_DISK_BYTES = 2 ** 40;
+
 export class Disk {
   /** By their names in the engine. */
   readonly volumes = new Map<string, Copy>();
@@ -73,7 +75,7 @@ export class Disk {
   /** The passwords of the repositories that it holds, by their ids. The vault has their backups. */
   readonly repositories = new Map<string, string>();
   /** The bytes that these may take. */
-  backupLimit = 2 ** 40;
+  backupLimit = ROOMY_DISK_BYTES;
   #asides = 0;
 
   /** Returns the volume. An engine creates one that is missing. */
