@@ -105,6 +105,21 @@ test('a slot keeps what its tasks write to anonymous volumes', async (t) => {
     assert.deepEqual(await listOwners(), ['notes_app', 'queues_jobs']);
   });
 
+  await chapter('inspect names a kept volume, and the removal of its stack with --volumes deletes it', async () => {
+    const jobs = must(
+      (await listKept()).find(({ anonymous }) => anonymous?.service === 'queues_jobs'),
+      'its record',
+    );
+    assert.match(await cluster.swarm('service', 'inspect', '--pretty', 'queues_jobs'), new RegExp(jobs.name));
+    const host = hostOf(cluster, getTask('queues_jobs'));
+    await cluster.swarm('stack', 'rm', '--volumes', 'queues');
+    assert.doesNotMatch(await lab.must(host, ['docker', 'volume', 'ls']), new RegExp(jobs.name));
+    assert.deepEqual(
+      (await listKept()).map((volume) => volume.name),
+      [name],
+    );
+  });
+
   await chapter('a SQLite file that is mounted without its log keeps its commits', () =>
     assertSqliteKeepsCommits(cluster),
   );
