@@ -18,6 +18,7 @@ import type {
   ServiceRevision,
   Silence,
   StackBackup,
+  StackDefinition,
   StackFollow,
   StackRevision,
   Task,
@@ -45,6 +46,7 @@ export interface HealthView extends CertificateView, ImageHistoryView {
   backupTargets: ObjectTable<BackupTarget>;
   stackBackups: ObjectTable<StackBackup>;
   heldRepositories: ObjectTable<HeldRepository>;
+  stackDefinitions: { byStack(stack: string): Iterable<StackDefinition> };
   stackFollows: ObjectTable<StackFollow>;
   serviceRevisions: { byService(serviceId: string): ServiceRevision[] };
   stackRevisions: { byStack(stack: string): StackRevision[]; values(): Iterable<StackRevision> };

@@ -10,6 +10,7 @@ import { STACK_LABEL } from '../labels.js';
 import { describeNameConflicts } from '../network/ambiguous-names.js';
 import { describeMissingBackups, listStackData } from '../stack/backup-coverage.js';
 import { ADD_STACK_BACKUP_ADVICE } from '../stack/backup.js';
+import { isInProject } from '../stack/folder-coverage.js';
 import { isBuiltIn } from '../volume/built-in.js';
 import { describePlainTraffic } from './encryption.js';
 import type { HealthContext, HealthView } from './problem.js';
@@ -45,7 +46,7 @@ function describeUnprotectedData(
   dataAtRisk: readonly DataAtRisk[],
 ): string[] {
   const volumes = [...view.volumes.values()];
-  const locations = listStackData(specs, volumes, view.cluster());
+  const locations = listStackData(specs, volumes, view.cluster(), (stack, path) => isInProject(view, stack, path));
   const listVolumes = (test: (risk: DataAtRisk) => boolean): Volume[] =>
     dataAtRisk.flatMap((risk) => (test(risk) && view.volumes.get(risk.volume)) || []);
   const unprotected = listVolumes(({ protection }) => protection === 'none');

@@ -9,7 +9,7 @@ import type { Cluster, Mount, Node, ServiceSpec, StackDefinition } from '../../p
 import { getServiceMounts } from '../dataset/service-mounts.js';
 import { hasChanged, listDirectoryUses, type DataView } from '../dataset/use.js';
 import { classifyStorage, findHostFolder } from '../directories/storage.js';
-import { isUserPath, isWithin } from '../host-paths/binds.js';
+import { mayHaveData, isUserPath, isWithin } from '../host-paths/binds.js';
 import { cleanPath, getHostPathState } from '../host-paths/entries.js';
 import { BACKUP_INCLUDE_LABEL } from '../labels.js';
 import { formatSetting, isTargetListed } from '../service/label-settings.js';
@@ -94,7 +94,11 @@ export const isInCheckout = (files: ProjectLocation | undefined, path: string): 
  * A specification does not say that its file had a relative path, but the stored files say where they were. The record
  * keeps the answer, since the next deploy may come from another machine, and a set has no stack files.
  */
-export function isInProject(view: CoverageView, stack: string, path: string): boolean {
+export function isInProject(
+  view: Pick<CoverageView, 'stackDefinitions' | 'volumes'>,
+  stack: string,
+  path: string,
+): boolean {
   return (
     [...view.stackDefinitions.byStack(stack)].some(({ files }) => isInCheckout(files, path)) ||
     [...view.volumes.byName(formatFolderRecordName(path))].some(({ host_folder }) => host_folder?.is_in_project)
@@ -153,14 +157,14 @@ function explainUncovered(
     `cannot be backed up, since ${obstacle}. Back it up in another way, and give the service ${exclusion}`;
   if (mount.source === '' || classifyStorage(mount).kind === 'memory') return undefined;
   if (path !== undefined) {
-    if (covered.some((each) => hasPart(view, each.path, path))) return undefined;
+    if (!mayHaveData(path) || covered.some((each) => hasPart(view, each.path, path))) return undefined;
     if ([...view.nodes.values()].some((node) => isSpecial(node, path))) return undefined;
     if (!isLocalPath(view, path)) return describe('it is on a network file system');
     const inclusion = formatSetting('x-backup-include', [mount.target]);
     return `is outside the project. To back it up, give the service ${inclusion}. To leave it out, use x-backup-exclude in the same way`;
   }
   if (folder !== undefined)
-    return isUserPath(folder) ? describe('its path is a template, or leads into a volume') : undefined;
+    return mayHaveData(folder) ? describe('its path is a template, or leads into a volume') : undefined;
   const hasDriver = [...view.volumes.byName(mount.source)].some(({ has_driver }) => has_driver);
   const reason = hasDriver ? 'it was created with a driver or options' : findUntrackedReason(spec, mount.source);
   return reason && describe(reason);

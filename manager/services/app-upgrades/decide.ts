@@ -4,6 +4,7 @@ import { isStatelessClient } from '../../../model/app-upgrade/definition.js';
 import { awaitsRehearsal } from '../../../model/app-upgrade/rehearsal.js';
 import { addUpgradeSet } from '../../../model/app-upgrade/sets.js';
 import { findStackBackupPolicy, findWrittenBackupPolicy } from '../../../model/stack/backup.js';
+import { isPartialSet } from '../../../model/stack/partial-set.js';
 import { isInFirstStart } from '../../../model/task/first-start.js';
 import { stackAllows } from '../../../model/volume/arbiter.js';
 import { isBuiltIn } from '../../../model/volume/built-in.js';
@@ -97,8 +98,8 @@ function concludeGate(
   const advice = upgrade.gate.rehearses ? '' : '. --no-backup skips it';
   if (failure !== undefined) return upgrade.fail(`the backup before the upgrade ${failure}${advice}`);
   if (awaitsRehearsal(upgrade.gate)) return upgrade.writeGate({ ...upgrade.gate, phase: 'rehearsing' });
-  const { id, time, target, missing_volumes } = backup.set;
-  const set = { id, time, target, is_partial: missing_volumes.length > 0 };
+  const { id, time, target } = backup.set;
+  const set = { id, time, target, is_partial: isPartialSet(backup.set) };
   const upgrade_sets = addUpgradeSet(record, set, listStackServices(view, record.id), now);
   return [
     writeStackRecord(view, { ...record, upgrade_sets }),
