@@ -47,7 +47,7 @@ test('backup: a target that is down stops no task, and its failures never apply 
 test('backup: a second pass that hangs ends at max_pause, and is not tried again before the next scheduled run', async () => {
   const world = await BackupWorld.withDatabase({ schedule: '@daily', max_pause: 30e9 });
   world.nodes.before = (_, request) => (isSecondPass(request) ? HOUR : undefined);
-  await world.pass(DAY + 10_000);
+  await world.pass(10 * MINUTE + 10_000);
   assert.equal(world.runsOn, '');
   await world.pass(22_000);
   assert.equal(world.runsOn, 'h1');
@@ -200,13 +200,15 @@ test('schedule: nothing has a timer without one, or while no service uses the vo
   assert.deepEqual(world.nodes.calls, []);
 });
 
-test('schedule: each scheduled time gives one backup, and so do all times that were missed', async () => {
+test('schedule: the first backup comes soon, each scheduled time gives one, and so do all missed times', async () => {
   const world = await BackupWorld.withDatabase({ schedule: '@hourly' });
-  await world.pass(2 * HOUR + MINUTE);
-  assert.equal(world.nodes.good().length, 2);
+  await world.pass(11 * MINUTE);
+  assert.equal(world.nodes.good().length, 1);
+  await world.pass(HOUR + 50 * MINUTE);
+  assert.equal(world.nodes.good().length, 3);
   await world.changeLeader(5 * HOUR + 30 * MINUTE);
   await world.pass(MINUTE);
-  assert.equal(world.nodes.good().length, 3);
+  assert.equal(world.nodes.good().length, 4);
 });
 
 test('schedule: a run waits for a node that is down, and shows as overdue', async () => {
@@ -228,7 +230,7 @@ test('schedule: a failed run is tried three more times, with growing pauses', as
   world.nodes.fail('backup-store');
   await world.pass(2 * DAY - MINUTE);
   const times = world.cluster.volume().history.map(({ requested_at }) => requested_at.slice(11, 16));
-  assert.deepEqual(times, ['00:00', '00:01', '00:06', '00:36']);
+  assert.deepEqual(times, ['00:10', '00:11', '00:16', '00:46', '00:00', '00:01', '00:06', '00:36']);
 });
 
 test('schedule: each node of a global service has its own repository, and one task stops at a time', async () => {

@@ -1,0 +1,158 @@
+import assert from 'node:assert/strict';
+import test, { before } from 'node:test';
+import { HOUR, MINUTE } from '../../../lib/clock.js';
+import { BACKUP_EXCLUDE_LABEL, BACKUP_INCLUDE_LABEL, STACK_LABEL } from '../../../model/labels.js';
+import { formatFolderRecordName } from '../../../model/volume/host-folder.js';
+import { getCodec } from '../../../proto/messages.js';
+import type { StackDefinition } from '../../../proto/types.js';
+import type { CallNode } from '../../access/tunnels/node-calls.js';
+import { HostPathSurveyor } from '../../data/host-paths/surveyor.js';
+import { buildTestHealth } from '../../testing/health.js';
+import { mounting } from '../../testing/host-path-cluster.js';
+import type { SpecOverrides } from '../../testing/volume-cluster.js';
+import { DefaultWorld } from './testing/default-world.js';
+import { prepareVirtualTime } from './testing/set-world.js';
+
+before(() => prepareVirtualTime());
+
+const DATA = '/srv/shop/data';
+const TO_VAULT = { stack_backup: { target: 'vault' } };
+
+const listRunning = ({ cluster }: DefaultWorld, service = 'shop_a') =>
+  cluster.tasks(service).filter(({ status }) => status.state === 'running');
+const toKey = (world: DefaultWorld, path: string, service?: string): string =>
+  `${listRunning(world, service)[0]?.node_id}:${formatFolderRecordName(path)}`;
+const read = (world: DefaultWorld, path = DATA, service?: string) => world.nodes.data.get(toKey(world, path, service));
+
+async function write(world: DefaultWorld, text: string, path = DATA): Promise<void> {
+  world.nodes.data.set(toKey(world, path), text);
+  await world.write(text);
+}
+
+/** The stack is deployed in /srv/shop. Its service mounts the path, which only h1 has, and a volume. */
+async function deploy(path: string, overrides: SpecOverrides): Promise<DefaultWorld> {
+  const world = await DefaultWorld.open({});
+  const callNode = (node: string, _: string, { paths }: { paths: string[] }) =>
+    Promise.resolve({
+      found: paths.map((each) => ({
+        content: world.nodes.data.has(`${node}:${formatFolderRecordName(each)}`) ? 'files' : 'missing',
+        shared: false,
+      })),
+    });
+  new HostPathSurveyor({ ...world.cluster.options, callNode: callNode as CallNode }).start();
+  world.nodes.data.set(`h1:${formatFolderRecordName(path)}`, '');
+  await world.deploy({ a: '' }, mounting([path, 'shop_a'], overrides));
+  await world.pass(MINUTE);
+  const definition = { id: 'shop.1', stack: 'shop', files: { folder: '/srv/shop' } };
+  const object = getCodec<object, StackDefinition>('StackDefinition').canonical(definition);
+  await world.cluster.change({ action: 'create', kind: 'stack_definition', object });
+  return world;
+}
+
+async function open(path: string, overrides: SpecOverrides = {}): Promise<DefaultWorld> {
+  const world = await deploy(path, overrides);
+  await write(world, 'first', path);
+  await world.pass(3 * MINUTE);
+  return world;
+}
+
+async function restore({ sets }: DefaultWorld, ...request: Parameters<typeof sets.beginRestore>): Promise<string> {
+  await sets.beginRestore(...request);
+  return sets.result(request[0]?.copy_name);
+}
+
+test('a default set freezes a folder of the project with the volumes, and a restore keeps the later data', async () => {
+  const world = await open(DATA);
+  assert.equal(world.cluster.tasks('shop_a').length, 1);
+  assert.deepEqual(
+    world.nodes.requests('freeze-copy').map(({ volumes }) => volumes.map(({ name, folder }) => folder ?? name).sort()),
+    [[DATA, 'shop_a']],
+  );
+  assert.deepEqual([world.problems(), buildTestHealth(world.cluster).risks], [[], []]);
+  await write(world, 'later');
+  assert.match(await restore(world), /^succeeded.*\/srv\/shop\/data\.old/);
+  assert.deepEqual([read(world), world.sets.serving()], ['first', ['app:1 first']]);
+  assert.equal(world.nodes.data.get(`${listRunning(world)[0]!.node_id}:${DATA}.old`), 'later');
+});
+
+test('after the loss of its host, a folder comes back on the node that gets the volume', async () => {
+  for (const overrides of [{}, TO_VAULT]) {
+    const world = await open(DATA, overrides);
+    await world.sets.backUp();
+    const lost = listRunning(world)[0]!.node_id;
+    await world.cluster.setDown(lost);
+    await world.pass(5 * MINUTE);
+    assert.match(await restore(world), /^succeeded/);
+    const [task] = listRunning(world).filter(({ node_id }) => node_id !== lost);
+    const names = [formatFolderRecordName(DATA), 'shop_a'];
+    assert.deepEqual(
+      names.map((name) => world.nodes.data.get(`${task?.node_id}:${name}`)),
+      ['first', 'first'],
+    );
+  }
+});
+
+test("a copy writes to its own data in place of the project's folder", async () => {
+  const world = await open(DATA, TO_VAULT);
+  await world.sets.backUp();
+  await write(world, 'later');
+  assert.match(await restore(world, { copy_name: 'try' }), /^succeeded/);
+  const [{ node_id, spec }] = listRunning(world, 'try_a') as [ReturnType<typeof listRunning>[number]];
+  const { type, source, read_only } = spec.container_spec.mounts.find(({ target }) => target === '/0')!;
+  assert.deepEqual([type, read_only, world.nodes.data.get(`${node_id}:${source}`)], ['volume', false, 'first']);
+  assert.equal(read(world), 'later');
+});
+
+test('written data outside the project makes sets partial, which is a risk with a cure, and no alarm', async () => {
+  const world = await open('/srv/media');
+  await world.pass(HOUR);
+  assert.deepEqual(world.problems(), []);
+  assert.match(buildTestHealth(world.cluster).risks.join('\n'), /^[^\n]*\/srv\/media.*x-backup-include[^\n]*$/);
+  await assert.rejects(world.sets.beginRestore(), /\/srv\/media.*--allow-partial/s);
+  assert.match(await restore(world, { allow_partial: true }), /not restored \/srv\/media/);
+});
+
+test('a folder of the project is no risk before its first set', async () => {
+  const world = await deploy(DATA, TO_VAULT);
+  assert.doesNotMatch(buildTestHealth(world.cluster).risks.join(), /srv/);
+});
+
+test('a temporary folder of the host makes no set partial', async () => {
+  const world = await open('/tmp/thumbnails');
+  assert.match(await restore(world), /^succeeded/);
+});
+
+test('data outside the project is in the sets if it is included, and is not missed if it is excluded', async () => {
+  for (const [label, expected] of [
+    [BACKUP_INCLUDE_LABEL, 'first'],
+    [BACKUP_EXCLUDE_LABEL, 'later'],
+  ] as const) {
+    const world = await open('/srv/media', { labels: { [STACK_LABEL]: 'shop', [label]: '/0' } });
+    assert.deepEqual(buildTestHealth(world.cluster).risks, []);
+    await write(world, 'later', '/srv/media');
+    assert.doesNotMatch(await restore(world), /^failed|not restored/);
+    assert.equal(read(world, '/srv/media'), expected);
+  }
+});
+
+test('a restore into another stack replaces only the named data, and leaves its services as they are', async () => {
+  const world = await open(DATA, TO_VAULT);
+  await world.sets.backUp();
+  const settings = { image: 'app:next', labels: { [STACK_LABEL]: 'staging' } };
+  await world.cluster.deployAll({ staging_a: mounting(['staging_files', 'staging_a'], settings) });
+  await write(world, 'later');
+  const listData = (): unknown[] =>
+    ['staging_files', 'staging_a'].map((name) =>
+      world.nodes.data.get(`${listRunning(world, 'staging_a')[0]?.node_id}:${name}`),
+    );
+  const findSpec = () => world.cluster.view.services.byName('staging_a')!.spec;
+  const [spec, [original]] = [findSpec(), listRunning(world)];
+  assert.match(await restore(world, { copy_name: 'staging', data_only: { volumes: [DATA] } }), /^succeeded/);
+  assert.deepEqual(listData(), ['first', 'later']);
+  assert.match(await restore(world, { copy_name: 'staging', data_only: { volumes: [] } }), /^succeeded/);
+  assert.deepEqual([listData(), findSpec()], [['first', 'first'], spec]);
+  assert.deepEqual(
+    [read(world), world.sets.serving(), listRunning(world)[0]?.id],
+    ['later', ['app:1 later'], original?.id],
+  );
+});
