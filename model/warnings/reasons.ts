@@ -95,7 +95,7 @@ export const WARNING_REASONS = {
     backup_needs_exec: 'A backup needs commands that are forbidden. It fails, and `status` and an alert say so.',
     freeze_refused: 'A service cannot be frozen for a backup. The backup fails, and `status` and an alert say so.',
     data_outside_backup:
-      'The backups of a stack do not cover a host folder or shared storage. The data itself is untouched, and `status` names it as unprotected.',
+      'The backups of a stack do not cover shared storage, or a host folder outside the project. `status` names it, and a restore needs `--allow-partial`.',
     wal_archive_ends: 'The change ends a WAL archive, as it says. The data and the existing backups stay.',
     dump_without_ready_check: 'A restore may not know when to load a dump. It then fails, and the backup stays.',
     members_dumped_apart: 'Members that look like a cluster are dumped one by one. Each dump is whole in itself.',

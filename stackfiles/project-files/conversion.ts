@@ -115,7 +115,7 @@ export async function planConversion(
     const [path, top] = [toProjectPath(project, source), toProjectPath(project, findTopmost(source))];
     return createWarning(
       'folder_not_converted',
-      `${top} stays on its host, without backups${path === top ? '' : `, because of ${path}`}: ${reason}`,
+      `${top} stays on its host${path === top ? '' : `, because of ${path}`}: ${reason}`,
     );
   });
   const uploaded = sources.filter((item) => !layout.onHosts.has(item) && !findInnermost(layout.roots, item));

@@ -67,7 +67,7 @@ needs --accept-empty-data.
 With --build, no registry is needed. Each image is named by its files and settings, so a build
 with the same result restarts no task.
 
-With --convert-folders, paths such as ./data leave their host, so that backups cover them. Their
+With --convert-folders, paths such as ./data leave their host, so that their data can move. Their
 services pause for the end of the copy, and the originals stay. A return to them needs
 --accept-older-data.
 
