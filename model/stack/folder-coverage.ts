@@ -31,7 +31,7 @@ interface ServiceMount {
 }
 
 /** Whether a user has said that the mount's data needs no backup, or the service has no backups at all. */
-export function isExcludedMount({ spec, mount }: ServiceMount, cluster: Cluster | undefined): boolean {
+function isExcludedMount({ spec, mount }: ServiceMount, cluster: Cluster | undefined): boolean {
   return (
     (resolveStackBackup(spec, cluster)?.excluded.includes(mount.source) ?? true) || isCacheVolume(spec, mount.target)
   );

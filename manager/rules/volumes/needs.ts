@@ -81,7 +81,7 @@ function requiresTrueCopy(
 }
 
 /** Whether the data belongs to a service (possibly a removed one), and not only to jobs. */
-export function holdsServiceData(volume: Volume, view: StoreView): boolean {
+function holdsServiceData(volume: Volume, view: StoreView): boolean {
   const isService = (name: string): boolean => {
     const spec = view.services.byName(name)?.spec;
     return !spec || !isJob(spec);
