@@ -6,6 +6,7 @@ import { isDatabasePath, recognizeContainerServer } from '../directories/servers
 import { holdsData } from '../directories/state.js';
 import { classifyStorage } from '../directories/storage.js';
 import { getSettingsText, mentionsServiceHost } from '../disruption/callers.js';
+import { isWithin } from '../host-paths/binds.js';
 import { getImageDigest, toFullImageName, withoutDigest } from '../image/reference.js';
 import { ARCHIVE_LABEL, CONVERTS_DATA_LABEL, STACK_LABEL, STANDBY_LABEL } from '../labels.js';
 import { isReproducibleVolume } from '../project/mounts.js';
@@ -63,10 +64,15 @@ export const listConvertibleData = (spec: ServiceSpec, neighbors: readonly Servi
   );
 
 /** Whether the record is one of those of the data. */
-export const holdsConvertibleData = ({ name, anonymous }: Volume, { owner, mount }: ConvertibleData): boolean =>
-  mount.source === ''
+export function holdsConvertibleData(
+  { name, anonymous, host_folder }: Volume,
+  { owner, mount }: ConvertibleData,
+): boolean {
+  if (host_folder) return isHostFolder(mount.directory) && isWithin(mount.directory.path, host_folder.path);
+  return mount.source === ''
     ? anonymous?.service === owner.name && anonymous.target === mount.target
     : name === mount.directory.volume;
+}
 
 /** Whether the images of both services may convert the same volume or folder. */
 export function sharesConvertibleData(a: ServiceSpec, b: ServiceSpec, neighbors: readonly ServiceSpec[]): boolean {

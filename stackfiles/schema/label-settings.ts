@@ -63,7 +63,7 @@ export const labelSettingFields = {
   'x-folders-on-loss': field(oneOf('wait', 'empty'), '`x-on-loss` for host folders on shared storage.'),
   'x-last-lines': field(withZero(flag), '`false`: the timeline keeps no log lines.'),
   'x-multi-writer': field(paths, 'Mount targets that several servers may write to.'),
-  'x-rehearse': field(withZero(flag), '`true`: try each app upgrade on a copy of the stack first. Needs `x-backup`.'),
+  'x-rehearse': field(withZero(flag), '`true`: try each app upgrade on a copy of the stack first.'),
   'x-shared-paths': field(paths, 'Host paths with the same files on all nodes.'),
 };
 

@@ -1,7 +1,7 @@
 // Tier: promises
 // Promise: Upgrade an app, and go back
 // Failure: the new version is broken, and the leader dies between the backup and the upgrade
-/** The guide "Upgrade an app", with two releases of Gitea. */
+/** The guide "Upgrade an app", with two releases of Gitea and no backup target. The swarm begins with one host. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import test from 'node:test';
@@ -15,7 +15,6 @@ import { Cluster } from '../cluster.js';
 import { clusterWith } from '../data/postgres-stack.js';
 import { assertShownIn, printedIn } from '../printed.js';
 import { GiteaStack, GUIDE, SITE, UNHELD_PATH } from './gitea.js';
-import { Vault } from './vault.js';
 
 const [OLD, NEW] = GITEA_VERSIONS;
 const COPY = 'git-rehearsal_app';
@@ -41,7 +40,7 @@ test('an app is rehearsed, upgraded and taken back', async (t) => {
       giteaImage('gitea/gitea:slow', NEW, SLOW),
     ]),
   );
-  const cluster = images && (await clusterWith(t, [haproxyImage()], () => Cluster.up(t, 3, 3, 3)));
+  const cluster = images && (await clusterWith(t, [haproxyImage()], () => Cluster.up(t, 3, 1)));
   if (!cluster) return;
   const { lab } = cluster;
   const registry = await Registry.start(lab, 'h1', { login: false });
@@ -52,9 +51,6 @@ test('an app is rehearsed, upgraded and taken back', async (t) => {
   const findContainer = async () => (await cluster.containers('h1', 'git_app')).find(({ running }) => running);
   const copyRuns = () => cluster.services.some(({ spec }) => spec.name === COPY) && cluster.running(COPY).length > 0;
   await Promise.all([registry.add(images), cluster.waitLongForNodes()]);
-  // Only one engine needs the images then.
-  for (const host of ['h2', 'h3']) await cluster.swarm('node', 'update', '--availability', 'pause', host);
-  await new Vault(t).addTo(cluster, ['git_data', '_stack.git']);
   git.setTag(OLD);
   await git.type('swarm stack deploy git');
   await git.createOrganization();
@@ -111,6 +107,13 @@ test('an app is rehearsed, upgraded and taken back', async (t) => {
   });
 
   await chapter('the command and the leader are killed between the set and the upgrade', async () => {
+    const token = await cluster.token('manager');
+    // Only one engine needs the images of Gitea.
+    for (const host of ['h2', 'h3']) {
+      await lab.startSwarmd(host);
+      await lab.swarm(host, ['join', '--availability', 'pause', '--token', token, `${cluster.address('h1')}:2377`]);
+    }
+    await cluster.agreed(['h1', 'h2', 'h3']);
     const written = await git.whileWriting(async () => {
       const command = lab.start('h1', git.toArgv(`echo $$ > /run/lab/deploy.pid; exec ${rehearse}`));
       const leader = await cluster.leader('h1');

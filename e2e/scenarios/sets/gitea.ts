@@ -35,7 +35,7 @@ export class GiteaStack {
     this.curl = new Curl(cluster, 'h1', 'h1');
   }
 
-  /** Writes the guide's file with this tag and further `keys` of the app, but with no schedule and no certificate. */
+  /** Writes the guide's file with this tag and further `keys` of the app, but with no certificate. */
   setTag(tag: string, keys: object = {}): void {
     const file = parse(printedIn(GUIDE, '## Before you begin', 'yaml')) as { services: { app: object } };
     const route = { host: new URL(SITE).host, port: 3000, tls: 'none' };
@@ -45,10 +45,7 @@ export class GiteaStack {
       image: `${this.#registry.addr}/gitea/gitea:${tag}`,
       'x-route': [route, { ...route, path: UNHELD_PATH, hold: false }],
     };
-    const text = JSON.stringify({ ...file, services: { app } }, (key, value: unknown) =>
-      key === 'schedule' ? '@never' : value,
-    );
-    this.#project = dirname(this.#write('compose.yaml', text));
+    this.#project = dirname(this.#write('compose.yaml', JSON.stringify({ ...file, services: { app } })));
   }
   /** Returns the command that runs a line in the project's folder, with its errors in its output. */
   toArgv(line: string): string[] {

@@ -4,18 +4,22 @@ import {
   listConvertibleData,
   type ConvertibleData,
 } from '../../../model/app-upgrade/definition.js';
+import { isHostFolder } from '../../../model/directories/directory.js';
+import { isWithin } from '../../../model/host-paths/binds.js';
 import { STACK_LABEL } from '../../../model/labels.js';
-import { findWrittenBackupPolicy, resolveStackBackup } from '../../../model/stack/backup.js';
+import { findWrittenBackupPolicy, isExcludedTarget, resolveStackBackup } from '../../../model/stack/backup.js';
+import { listCoveredFolders } from '../../../model/stack/folder-coverage.js';
 import { isBuiltIn } from '../../../model/volume/built-in.js';
 import { findUntrackedReason } from '../../../model/volume/policy.js';
 import type { ServiceSpec, StackBackupPolicy, Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
+import { withDatasets } from '../datasets/view.js';
 
 export interface UpgradeCoverage {
   /** Undefined if the service has no stack, if that was removed, or if it has opted out. */
   policy: StackBackupPolicy | undefined;
   covered: ConvertibleData[];
-  /** Such as volumes with a driver, and the databases of other stacks. Not what `x-backup: false` excludes. */
+  /** Such as volumes with a driver, and the databases of other stacks. Not what a user has excluded. */
   uncovered: ConvertibleData[];
   /** Why default backups leave out covered data at present, such as a full disk. */
   obstacle: string | undefined;
@@ -36,17 +40,19 @@ export function computeUpgradeCoverage(
   const stack = spec.labels[STACK_LABEL] ?? '';
   const policy = findUpgradePolicy(view, spec);
   const listRecords = (data: ConvertibleData): Volume[] =>
-    [...view.volumes.byName(data.mount.directory.volume), ...view.volumes.byOwner(data.owner.name)].filter((volume) =>
-      holdsConvertibleData(volume, data),
-    );
+    [...view.volumes.values()].filter((volume) => holdsConvertibleData(volume, data));
+  const isTracked = ({ owner, mount: { source, directory } }: ConvertibleData): boolean =>
+    isHostFolder(directory) && source !== ''
+      ? listCoveredFolders(withDatasets(view), stack).some(({ path }) => isWithin(directory.path, path))
+      : source === '' || findUntrackedReason(owner, source) === undefined;
   // As after a first image that could not be pulled.
   const isEmpty = (data: ConvertibleData): boolean =>
     listRecords(data).length > 0 && listRecords(data).every(({ has_data, has_driver }) => !has_data && !has_driver);
-  const isCovered = ({ owner, mount: { source } }: ConvertibleData): boolean =>
+  const isCovered = (data: ConvertibleData): boolean =>
     policy !== undefined &&
-    owner.labels[STACK_LABEL] === stack &&
-    (source === '' || findUntrackedReason(owner, source) === undefined) &&
-    !(isBuiltIn(policy) && resolveStackBackup(owner, view.cluster())?.excluded.includes(source));
+    data.owner.labels[STACK_LABEL] === stack &&
+    isTracked(data) &&
+    !(isBuiltIn(policy) && resolveStackBackup(data.owner, view.cluster())?.excluded.includes(data.mount.source));
   const data = listConvertibleData(spec, neighbors).filter((each) => !isExcluded(each) && !isEmpty(each));
   const covered = data.filter(isCovered);
   const records = [
@@ -59,4 +65,5 @@ export function computeUpgradeCoverage(
 }
 
 const isExcluded = ({ owner, mount }: ConvertibleData): boolean =>
-  (owner.stack_backup?.excluded ?? owner.backup_opt_out?.sources ?? []).includes(mount.source);
+  (owner.stack_backup?.excluded ?? owner.backup_opt_out?.sources ?? []).includes(mount.source) ||
+  isExcludedTarget(owner, mount.target);

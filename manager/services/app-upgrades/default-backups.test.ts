@@ -1,0 +1,64 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { swarmError } from '../../../lib/errors.js';
+import { describeUpgradeBackup } from '../../../model/app-upgrade/text.js';
+import { specOf } from '../../testing/volume-cluster.js';
+import { prepareVirtualTime } from '../backup-sets/testing/set-world.js';
+import { APP, createAppSpec, UpgradeWorld } from './testing/upgrade-world.js';
+
+await prepareVirtualTime();
+
+const createApp = (version: string) => createAppSpec(version, { stack_backup: null });
+
+function removeRestic({ sets }: UpgradeWorld): void {
+  sets.nodes.before = (name) => {
+    if (name === 'backup-list') throw swarmError('RESTIC_IMAGE', { detail: 'no route' });
+  };
+}
+
+test('default backups: an upgrade is taken back with nothing set up', async () => {
+  const world = await UpgradeWorld.open([createApp('1')]);
+  assert.match(
+    describeUpgradeBackup(world.preview([createApp('2')])).join(),
+    /a backup set comes first, which freezes/,
+  );
+  await world.deploy([createApp('2')]);
+  assert.deepEqual([world.revision.state, world.data], ['succeeded', '2:rows']);
+  await world.sets.beginRestore({ set: world.service.app_upgrade!.backup_set });
+  assert.match(await world.sets.result(), /^succeeded/);
+  assert.deepEqual([world.listRunning(), world.data], [['app:1'], '1:rows']);
+});
+
+test('default backups: a target that comes with the upgrade gets its set', async () => {
+  const world = await UpgradeWorld.open([createApp('1')]);
+  await world.deploy([createAppSpec('2')]);
+  assert.deepEqual([world.backups, world.data], [['1:rows'], '2:rows']);
+});
+
+test('default backups: a failed set holds a service with data, and each later upgrade is a question', async () => {
+  const world = await UpgradeWorld.open([createApp('1')]);
+  removeRestic(world);
+  await world.deploy([createApp('2')]);
+  assert.deepEqual([world.revision.state, world.data], ['failed', '1:rows']);
+  for (const version of ['2', '3']) {
+    await assert.rejects(world.submit([createApp(version)]), { code: 'UPGRADE_WITHOUT_BACKUP', message: /restic/ });
+    await world.deploy([createApp(version)], { accepted: { values: ['UPGRADE_WITHOUT_BACKUP'] } });
+    assert.equal(world.data, `${version}:rows`);
+  }
+});
+
+test('default backups: a failed set neither holds a stateless service, nor makes it a question', async () => {
+  const labels = createApp('1').labels;
+  const database = specOf(APP, { image: 'postgres:17', mounts: [APP], labels });
+  const createWeb = (version: string) => ({
+    ...createAppSpec(version, { mounts: [], stack_backup: null }, 'shop_web'),
+    depends_on: specOf('web', { depends_on: [{ service: APP }] }).depends_on,
+  });
+  const world = await UpgradeWorld.open([database, createWeb('1')]);
+  removeRestic(world);
+  assert.notEqual(world.preview([database, createWeb('2')]), null);
+  for (const version of ['2', '3']) {
+    await world.deploy([database, createWeb(version)]);
+    assert.deepEqual([world.revision.state, world.listRunning('shop_web')], ['succeeded', [`app:${version}`]]);
+  }
+});
