@@ -35,6 +35,7 @@ interface VolumeRisk {
   saved_until: string;
   caveat: string;
   backup_place: string;
+  folder: string;
 }
 
 function describeCost({ protection, saved_until, caveat, backup_place: place }: VolumeRisk, now: Millis): string {
@@ -52,7 +53,7 @@ export const describeDataAtRisk = (risks: readonly VolumeRisk[], now: Millis, ma
   [...Map.groupBy(risks, (risk) => describeCost(risk, now))].map(
     ([cost, group]) =>
       `${cost}: ${formatShortList(
-        group.map(({ volume }) => volume),
+        group.map(({ volume, folder }) => folder || volume),
         maxNames,
       )}`,
   );

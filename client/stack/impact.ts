@@ -124,7 +124,13 @@ export async function predictPlanImpact(
     ({ spec: { task_template: task } }) => listLocalVolumes(task).length + listMountedFolders(task).length > 0,
   );
   const volumeContext = hasVolumes ? await fetchVolumeContext(access) : undefined;
-  const backups = describeBackupCoverage(plan, existing, volumeContext?.volumes ?? [], stackFiles);
+  const backups = describeBackupCoverage(
+    plan,
+    existing,
+    volumeContext?.volumes ?? [],
+    stackFiles,
+    volumeContext?.cluster,
+  );
   const slowChecks = checks ? describeSlowChecks(checks, specs, forecast) : [];
   return {
     services: computeServiceImpacts(forecast),

@@ -50,7 +50,7 @@ const SINCE_USED_DIRECTORY = /has since used the (?:volume|folder) (\S+)/g;
 const NEW_DIRECTORY = /its new (?:volume|folder) (\S+)(?: \([^)]*\))? at \S+ (?:starts empty|hides|has been used by)/g;
 const UNMOUNTED_DIRECTORY = /without its data at \S+ which stays in the (?:volume|folder) (\S+)/g;
 const LEFT_DIRECTORY = /The data stays in the (?:volume|folder) (\S+?)\.?(?: |$)/g;
-const PLANNED_VOLUME = /^~ volume ([^@\s]+)\S* \(on /gm;
+const PLANNED_VOLUME = /^~ (?:volume|folder) ([^@\s]+)\S* \(on /gm;
 const ONLY_COPY = /[Nn]ode (\S+) has the only copy of (.*?)\. Without/;
 
 const wasAsked = (command: CommandRecord): boolean => getOutput(command).includes('[y/N]');

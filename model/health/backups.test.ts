@@ -36,10 +36,10 @@ test('a failed backup and a failed test of a stack are two alerts, and reach the
 });
 
 test('data without a backup is a risk, and no problem', async () => {
-  const task_template = { container_spec: { mounts: [{ type: 'volume' as const, source: 'shop_db', target: '/d' }] } };
+  const task_template = { container_spec: { mounts: [{ type: 'bind' as const, source: '/srv/db', target: '/d' }] } };
   const { troubles, risks } = await healthIn(await worldWith(shop('db', 'db:1', { mode, task_template })));
   assert.deepEqual(troubles, []);
-  assert.match(risks.join(), /data without a backup: shop_db in stack shop/);
+  assert.match(risks.join(), /data without a backup: \/srv\/db .*in stack shop/);
 });
 
 test('a service of a rehearsal raises no alert, unlike one of another copy', async () => {

@@ -32,6 +32,7 @@ export function listDataAtRisk({ view }: Pick<HealthContext, 'view'>): DataAtRis
       caveat: age?.caveat ?? '',
       backup_at: age && age.caveat !== 'replaced' ? formatKnownTime(age.takenAt) : '',
       backup_place: place,
+      folder: volume.host_folder?.path ?? '',
     }));
 }
 

@@ -13,9 +13,10 @@ import { formatNodeArgument } from '../node/name.js';
 import { isMigration } from '../service/migration.js';
 import { mayStillWrite } from '../task/writing.js';
 import { isBeingRestored, isPromoting } from './activity.js';
-import { computeBackupAge, describeLostWrites, type BackupAge } from './backup-age.js';
+import { computeBackupAge, describeLostWrites, findLatestBackupAge, type BackupAge } from './backup-age.js';
 import type { DoubtView } from './doubts.js';
 import { hasSurvivingMajority, listFallbacks } from './fallbacks.js';
+import { formatRecordName } from './host-folder.js';
 import { awaitsFolderOfVolumeNode } from './lost-folders.js';
 import { findMembership, getDataStoreName } from './membership.js';
 
@@ -49,12 +50,14 @@ export interface LostDataPlan {
   others: Volume[];
 }
 
-/** Returns the volumes of these nodes for which tasks wait. */
+/** Returns the volumes of these nodes for which tasks wait. A host folder without a backup is left to `node rm`. */
 export const listNodeVolumes = (nodeIds: readonly string[], { volumes }: LostDataView): Volume[] =>
-  [...volumes.values()].filter(
-    ({ node_id, in_use, has_data, has_driver, services }) =>
-      nodeIds.includes(node_id) && in_use && has_data && !has_driver && services.length > 0,
-  );
+  [...volumes.values()]
+    .filter(
+      ({ node_id, in_use, has_data, has_driver, services }) =>
+        nodeIds.includes(node_id) && in_use && has_data && !has_driver && services.length > 0,
+    )
+    .filter((volume) => !volume.host_folder || findLatestBackupAge(volume));
 
 export function planLostData(nodeIds: readonly string[], view: LostDataView, now: Millis): LostDataPlan {
   const all = listNodeVolumes(nodeIds, view);
@@ -141,7 +144,10 @@ export function findLaterConversion(volume: Volume, { takenAt }: BackupAge, view
   const usesVolume = ({ spec }: Service): boolean =>
     listConvertibleData(spec, specs).some((data) => holdsConvertibleData(volume, data));
   const converter = services.find((service) => (hasMigrated(service) || wasUpgraded(service)) && usesVolume(service));
-  return converter && `${converter.spec.name} may have converted the data in ${volume.name} after its last backup`;
+  return (
+    converter &&
+    `${converter.spec.name} may have converted the data in ${formatRecordName(volume)} after its last backup`
+  );
 }
 
 /** Returns what the worst of these restores gives up, as in "12 minutes of writes". */
@@ -149,6 +155,10 @@ export function describeWorstLoss(restores: readonly Pick<LostVolume, 'age' | 'l
   const { age, lostSpan } = restores.reduce((worst, each) => (each.lostSpan > worst.lostSpan ? each : worst));
   return describeLostWrites({ ...age, savedUntil: 0 }, lostSpan);
 }
+
+/** Returns "volume NAME" or "folder PATH". */
+export const describeLostRecord = ({ id, host_folder }: Pick<Volume, 'id' | 'host_folder'>): string =>
+  host_folder ? `folder ${host_folder.path}` : `volume ${id}`;
 
 /** Returns the step of advice that offers the command, or undefined if that would restore nothing. */
 export function adviseOnNodeRestore({ volumes, stacks }: LostDataPlan, view: LostDataView): string | undefined {
@@ -161,7 +171,12 @@ export function adviseOnNodeRestore({ volumes, stacks }: LostDataPlan, view: Los
     return node ? formatNodeArgument(node, view.nodes) : id;
   });
   const command = ['swarm node restore', ...(nodeIds.some((id) => view.nodes.get(id)) ? refs.sort() : [])].join(' ');
-  const subject = restored.length === 1 ? `volume ${first.name}` : formatCount(restored.length, 'volume');
+  const folders = restored.filter(({ host_folder }) => host_folder).length;
+  const counts = [
+    ...(folders < restored.length ? [formatCount(restored.length - folders, 'volume')] : []),
+    ...(folders > 0 ? [formatCount(folders, 'folder')] : []),
+  ];
+  const subject = restored.length === 1 ? describeLostRecord(first) : counts.join(' and ');
   const notes = stacks.map(
     ({ stack, reason }) => ` (stack ${shellQuote(stack)} goes back as a whole, since ${reason})`,
   );

@@ -1,6 +1,7 @@
 /** `swarm node restore`: brings back the data of lost nodes from its backups, on other nodes. */
 import { swarmError } from '../../../lib/errors.js';
 import type { ConsentOptions } from '../../../model/questions/consent.js';
+import { describeLostRecord } from '../../../model/volume/lost-data.js';
 import { createWarning } from '../../../model/warnings/warning.js';
 import type { RestoreNodesResponse } from '../../../proto/gen/swarm/v1/RestoreNodesResponse.js';
 import { makeVolume } from '../../../proto/objects.js';
@@ -27,7 +28,7 @@ export const addCommand: AddCommand = (command, app) => {
     .addHelpText(
       'after',
       `
-Each volume of the node gets its last good backup, on a node that suits its tasks. Those tasks then start there.
+Each volume and backed-up folder of the node gets its last good backup, on a node that suits its tasks. Those tasks then start there.
 Data on other nodes stays as it is. Only if a migration, an app upgrade or a clustered store needs that,
 the command offers to restore the whole stack instead. If the host returns, its data is kept for you to compare.
 
@@ -68,7 +69,9 @@ async function restoreNodes(app: App, refs: readonly string[], options: Options)
 function renderPlan({ volumes, stacks, skipped }: RestoreNodesResponse): string {
   if (volumes.length + stacks.length + skipped.length === 0) return 'No data is left to restore.\n';
   const lines = [
-    ...volumes.map(({ volume, node, loss }) => `~ volume ${volume?.id} (on ${node}, gives up ${loss})`),
+    ...volumes.map(
+      ({ volume, node, loss }) => `~ ${describeLostRecord(makeVolume(volume ?? {}))} (on ${node}, gives up ${loss})`,
+    ),
     ...stacks.map(({ stack, reason, loss }) => `~ stack ${stack} (as a whole, since ${reason}; gives up ${loss})`),
   ];
   return lines.length > 0 ? joinLines(lines) : '';

@@ -60,7 +60,10 @@ export function planNodeRestore({ view, now, newId }: ReconcileContext, refs: re
       loss: describeWorstLoss([lost]),
     })),
     skipped: others.filter((volume) => !isBeingRestored(volume)).map((volume) => explainOmission(view, volume, now)),
-    writers: volumes.flatMap(({ volume }) => describeDownWriters(view, volume) ?? []),
+    // The risk is the host's, so one sentence for each node tells it.
+    writers: [...Map.groupBy(volumes, ({ volume }) => volume.node_id).values()].flatMap((onNode) =>
+      onNode.flatMap(({ volume }) => describeDownWriters(view, volume) ?? []).slice(0, 1),
+    ),
     warnings: [],
   };
   // The volumes of one task must get the same node, so each choice sees the earlier ones.

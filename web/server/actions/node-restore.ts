@@ -2,6 +2,7 @@
 import * as v from 'valibot';
 import { formatCount } from '../../../lib/format.js';
 import { capitalize } from '../../../lib/human.js';
+import { formatRecordName } from '../../../model/volume/host-folder.js';
 import { nameSchema } from '../call-handler.js';
 import {
   createChange,
@@ -17,7 +18,9 @@ export const nodeRestoreActions: ActionHandlers<'restore-nodes'> = {
     async prepare({ nodes: refs }, { cluster, call }) {
       const command = formatSwarmCommand('node', 'restore', ...refs);
       const plan = await cluster.restoreNodes({ refs, dry_run: true, replace: false }, call);
-      const volumes = plan.volumes.flatMap(({ volume, node, loss }) => (volume ? { ...volume, node, loss } : []));
+      const volumes = plan.volumes.flatMap(({ volume, node, loss }) =>
+        volume ? { ...volume, name: formatRecordName(volume), node, loss } : [],
+      );
       if (volumes.length === 0) return createNoOpAction(command, plan.skipped[0] ?? 'no data is left to restore');
       const replace = plan.writers.length > 0;
       const basis = [volumes.map(({ id, generation }) => [id, generation]), replace];
@@ -32,7 +35,7 @@ export const nodeRestoreActions: ActionHandlers<'restore-nodes'> = {
             }),
           ),
           notes: ['Data on other nodes stays as it is. If the lost host returns, you choose which copy to keep'],
-          losses: [...volumes.map(({ name, loss }) => `Volume ${name} loses ${loss}`), ...writerRisks],
+          losses: [...volumes.map(({ name, loss }) => `${name} loses ${loss}`), ...writerRisks],
           warnings: [...plan.warnings, ...plan.skipped].map(capitalize),
         }),
         async run() {

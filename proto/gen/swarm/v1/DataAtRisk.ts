@@ -36,6 +36,7 @@ export interface DataAtRiskInput {
   'caveat'?: (string);
   'backup_at'?: (string);
   'backup_place'?: (string);
+  'folder'?: (string);
 }
 
 export interface DataAtRisk {
@@ -46,4 +47,5 @@ export interface DataAtRisk {
   'caveat': (string);
   'backup_at': (string);
   'backup_place': (string);
+  'folder': (string);
 }
