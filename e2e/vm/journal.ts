@@ -40,6 +40,10 @@ const TOLERATED: readonly { pattern: RegExp; reason: string }[] = [
     reason: 'A change can meet a bridge that has just been removed. The node then repairs its networks at once.',
   },
   {
+    pattern: /^node: .*(the freeze ended after|too much to copy within|was given up)/,
+    reason: 'An emulated freeze may outlast the limit of default backups.',
+  },
+  {
     pattern: /^kernel: (tsc|TSC|clocksource|hrtimer|mtrr|sched|sched_clock|workqueue|kauditd_printk_skb)\b/,
     reason: 'The kernel notices that its processor is emulated, and that its clocks are uneven.',
   },

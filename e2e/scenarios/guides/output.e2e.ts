@@ -166,7 +166,9 @@ test('guides: the output that they show is what their commands print', async (t)
     lostHost = (await type(`swarm service ps -f desired-state=running --format '{{.Node}}' shop_db`)).trim();
     await lab.powerOff(lostHost);
     assertShownIn('monitoring.md', '## Cluster health', await untilPrints('swarm status', /swarm node restore/));
-    const restore = `${printedIn('recovery.md', '## When a host is lost').trim()} --yes`;
+    const restore = `${printedIn('recovery.md', '## When a host is lost')
+      .trim()
+      .replace(/host-2$/, lostHost)} --yes`;
     assertShownIn('recovery.md', '## When a host is lost', await type(restore));
   });
 

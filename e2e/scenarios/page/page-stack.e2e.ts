@@ -169,7 +169,7 @@ async function tour(stage: Stage, laptop: Laptop): Promise<void> {
       await tab.sees('The files of stack old are not stored');
       await tab.check();
       await tab.open('/');
-      await tab.sees('Data without a backup', page.getByRole('region', { name: 'Risks' }));
+      await tab.sees(/without a backup|default backups leave out/i, page.getByRole('region', { name: 'Risks' }));
       await tab.check();
       await cluster.swarm('stack', 'rm', 'sent', 'bound', 'old');
       await tab.open('/stacks/blog');

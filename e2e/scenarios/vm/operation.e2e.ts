@@ -46,6 +46,18 @@ test('operation: on a real kernel, under systemd, a site is backed up and surviv
 
   await chapter("the README's commands lead to a site", () => installByReadme(user, shop));
 
+  await chapter('with no target, a set is stored on the host, and restored', async () => {
+    // An emulated freeze may outlast the default limit, which only a target's settings can raise.
+    await shop.swarm('stack stop shop');
+    assert.match(await shop.swarm('stack backup shop'), /stored the backup set/);
+    assert.match(await shop.swarm('status || :'), /everything \(backup on the same host\): .*shop_stopped/);
+    await machine.run('echo damaged >/var/lib/docker/volumes/shop_stopped/_data/notes');
+    await shop.swarm('stack restore --yes shop');
+    await shop.swarm('stack start shop');
+    assert.deepEqual(await shop.awaitNotes('h1', 'stopped'), ['one']);
+    await journal.collect();
+  });
+
   await chapter('a backup by freeze keeps the container, and a restore returns its data', async () => {
     await machine.run('mkdir /srv/backups');
     await user.type('echo "a long password" >vault.password');
