@@ -233,8 +233,10 @@ function isMixedOnRequest(consents: readonly Consent[], server: ContainerRun | u
   const restoresBoth = ({ command, fallback }: Consent): boolean =>
     fallback !== undefined &&
     (!command || fallback.volume === undefined) &&
-    // No backup has a host folder, or a volume whose options put its files elsewhere, such as on NFS.
-    listData(server).every(({ directory }) => directory.includes(':volume/'));
+    // No set has what is on shared storage, and `x-on-loss` restores only volumes.
+    listData(server).every(({ directory }) =>
+      command ? !directory.startsWith('shared:') : directory.includes(':volume/'),
+    );
   return consents.some((consent) => consent.start < server.start && consent.allows(server) && !restoresBoth(consent));
 }
 

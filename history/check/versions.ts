@@ -56,8 +56,8 @@ function isUnasked({ runs, commands }: History, { stack, key }: Site, run: Conta
   const ofStack = taken.filter(({ args }) => args.includes(stack) || args.includes(run.service));
   const upgrade = ofStack.findLast((command) => command.start <= last.start && givesImage(command, last));
   const isRestored = ofStack.some((command) => formatCommand(command).startsWith('stack restore '));
-  // No set has a host folder, and the upgrade has asked about that.
-  if (isRestored && !findData(run)?.directory.includes(':volume/')) return false;
+  // The file has excluded shared storage from the sets.
+  if (isRestored && findData(run)?.directory.startsWith('shared:')) return false;
   // A set may be from a time when the operator had accepted the older version.
   const upgradedAt = upgrade?.start ?? newer.find(({ image }) => image === last.image)?.start ?? -Infinity;
   const since = isRestored ? -Infinity : upgradedAt;

@@ -36,9 +36,8 @@ export const FEATURE_EXCLUSIONS: Readonly<Record<string, readonly string[]>> = {
   'Simulated tasks use no processor time, and the checker would not know how many must run': ['x-autoscale'],
   'The model of the proxy has no weights and no sessions': ['x-canary', 'x-sticky'],
   'They waive a guard for data that visitors write to, so a loss would not be due to the swarm': [
-    ...['x-backup-exclude', 'x-cache-volumes', 'x-converts-data', 'x-folders-on-loss', 'x-multi-writer'],
+    ...['x-cache-volumes', 'x-converts-data', 'x-folders-on-loss', 'x-multi-writer'],
   ],
-  'The simulated hosts back up only volumes': ['x-backup-include'],
   'The app has no schema that a release would have to migrate': ['x-pre-deploy'],
   'It only starts by itself what "service rebalance" does, which is drawn': ['x-rebalance'],
   'The swarm finds out by itself that the shared folder is shared': ['x-shared-paths'],

@@ -219,6 +219,20 @@ function renderExposure({ id, site }: Service, stack: string): object {
   return site ? { 'x-route': `${id}.${stack}.test:${APP_PORT},tls=none${hold}` } : {};
 }
 
+/** A set is partial unless the file says what becomes of a written folder outside the project. */
+function renderFolderBackups(service: Service, { services }: Project, options: RenderOptions): object {
+  const { storage, target } = services.find(({ id }) => id === service.sharesWith) ?? service;
+  const listTargets = (root: string): (string | undefined)[] | undefined => {
+    const isBelow = (each: Storage | undefined): boolean => each !== undefined && findFolder(each)?.root === root;
+    const targets = [
+      ...(isBelow(storage) ? [target] : []),
+      ...(isBelow(service.uploads?.storage) ? [getUploadPath(service, options)] : []),
+    ];
+    return targets.length > 0 ? targets : undefined;
+  };
+  return { 'x-backup-include': listTargets(HOST_ROOT), 'x-backup-exclude': listTargets(SHARED_ROOT) };
+}
+
 const COMMANDS: Partial<Record<Service['program'], object>> = {
   worker: { command: ['app', 'worker'] },
   job: { command: ['app', 'job'], 'x-schedule': '* * * * *' },
@@ -275,6 +289,7 @@ function renderStackFile(project: Project, options: RenderOptions): string {
       ...(needed.length > 0 && { depends_on: Object.fromEntries(conditions) }),
       ...renderCheck(service),
       ...renderExposure(service, options.stack),
+      ...renderFolderBackups(service, project, options),
       'x-quorum': quorum,
       'x-auto-update': service.updatesItself ? '* * * * *' : undefined,
       deploy: {
