@@ -70,7 +70,8 @@ test('companions: live files are read after the rows are frozen, and once for ea
 test('companions: a frequent freeze does not stop the task for a nightly volume, and a restore names that', async () => {
   const world = await open(FREQUENT, { method: 'stop', schedule: '@yearly' });
   await world.pass(HOUR + MINUTE);
-  assert.deepEqual([world.holds, world.nodes.good('c/files')], [0, []]);
+  // The only stop is for its first backup.
+  assert.deepEqual([world.holds, world.nodes.good('c/files').length], [1, 1]);
   assert.match(await world.restore({ replace: true }), /The data in files is not of that moment, and may be ahead/);
 });
 

@@ -86,7 +86,7 @@ test('scheduled test: one that never ends keeps no backup waiting for long, and 
     await world.pass(HOUR);
     assert.doesNotMatch(problems(world).join(), /^overdue/);
   }
-  assert.equal(world.nodes.good().length, 5);
+  assert.equal(world.nodes.good().length, 6);
   assert.match(problems(world).join(), /^test overdue: .* given way to a backup, since it took more than 30 min/);
 });
 

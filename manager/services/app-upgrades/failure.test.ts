@@ -145,7 +145,12 @@ test('failed upgrade: old replicas keep serving, but are neither restarted nor m
 
 test('failed upgrade: a worker that waits for the app gets no old image either', async () => {
   const needsApp = { depends_on: [{ service: APP, condition: 'healthy' as const, required: true }] };
-  const createStack = (version: string) => [createAppSpec(version), createAppSpec(version, needsApp, 'shop_worker')];
+  // A set that stops the worker would leave it stopped.
+  const frozen = { stack_backup: { target: 'vault', method: 'freeze' as const } };
+  const createStack = (version: string) => [
+    createAppSpec(version, frozen),
+    createAppSpec(version, { ...frozen, ...needsApp }, 'shop_worker'),
+  ];
   const world = await UpgradeWorld.open(createStack('1'));
   await world.deploy(createStack('2-broken'));
   await crash(world, findRunning(world, 'shop_worker'));

@@ -18,7 +18,7 @@ async function restore(
   request: Partial<RestoreStackRequest> = {},
   restored: string[] = [],
 ): Promise<string[]> {
-  const volumes = restored.map((name) => ({ record: { name } }) as RestoredVolumePlacement);
+  const volumes = restored.map((name) => ({ source: { name } }) as RestoredVolumePlacement);
   const plan = { stack: 'shop', services: [makeService({ spec: specOf('shop_db', spec) })], volumes };
   const { signal } = new AbortController();
   return (await checkRestoreDirectories(hosts.options, request as RestoreStackRequest, plan, signal)).warnings;
