@@ -8,8 +8,10 @@ import { resticImage, resticProgram } from '../e2e/images/restic.js';
 import { sqliteImage } from '../e2e/images/sqlite.js';
 import { Lab } from '../e2e/lab/lab.js';
 import { until } from '../e2e/lab/run.js';
+import { measureDefaultBackups } from './sets/default.js';
 import { compareMethods } from './sets/methods.js';
 import { measureUpgrade } from './sets/upgrade.js';
+import { measureWeek } from './sets/week.js';
 
 /*
  * Measures the pause of a stack's backup, and its restore on a new cluster:
@@ -20,7 +22,8 @@ import { measureUpgrade } from './sets/upgrade.js';
  * one after the other, and the disk is synced.
  *
  * Before that, it compares the methods of backups (sets/methods.ts), and measures the backup before an app upgrade
- * (sets/upgrade.ts). `--only` with `methods`, `upgrade` or `set` runs one part. Exit code 1 if an aim is missed. The
+ * (sets/upgrade.ts), and the size of a week of default backups (sets/week.ts). Their times come last (sets/default.ts).
+ * `--only` with `methods`, `upgrade`, `week`, `set` or `default` runs one part. Exit code 1 if an aim is missed. The
  * machine must be idle.
  */
 
@@ -68,7 +71,7 @@ async function seconds(work: () => Promise<unknown>): Promise<number> {
 }
 
 const home = mkdtempSync(join(tmpdir(), 'swarm-bench-'));
-const lab = await Lab.up({ name: `sets-${process.pid}`, hosts: 2, owned: true });
+let lab: Lab;
 const shell = (host: string, script: string): Promise<string> =>
   lab.must(host, ['bash', '-ec', `cd ${home}; ${script}`]);
 
@@ -127,6 +130,27 @@ async function measureSet(): Promise<boolean> {
   return Math.max(...pauses) <= PAUSE_S && ours <= RESTORE_RATIO * restic;
 }
 
+const isSkipped = (part: string): boolean => (values.only ?? part) !== part;
+
+/** Returns whether the aims are met. */
+async function measureWithTarget(): Promise<boolean> {
+  lab = await Lab.up({ name: `sets-${process.pid}`, hosts: 2, owned: true });
+  try {
+    for (const image of [await postgresImage(), await sqliteImage(), await resticImage()]) await loadImage(lab, image);
+    await newCluster('h1');
+    const bench = { shell: (script: string) => shell('h1', script), home, rounds };
+    const areAimsMet = [
+      isSkipped('methods') || (await compareMethods(bench)),
+      isSkipped('upgrade') || (await measureUpgrade(bench)),
+      isSkipped('week') || (await measureWeek(bench)),
+      isSkipped('set') || (await measureSet()),
+    ];
+    return !areAimsMet.includes(false);
+  } finally {
+    await lab.down();
+  }
+}
+
 try {
   mkdirSync(join(home, 'vault'));
   for (const [name, text] of Object.entries({
@@ -135,17 +159,11 @@ try {
     'compose.yaml': JSON.stringify(STACK),
   }))
     writeFileSync(join(home, name), text);
-  for (const image of [await postgresImage(), await sqliteImage(), await resticImage()]) await loadImage(lab, image);
-  await newCluster('h1');
-  const bench = { shell: (script: string) => shell('h1', script), home, rounds };
-  const isSkipped = (part: string): boolean => (values.only ?? part) !== part;
   const areAimsMet = [
-    isSkipped('methods') || (await compareMethods(bench)),
-    isSkipped('upgrade') || (await measureUpgrade(bench)),
-    isSkipped('set') || (await measureSet()),
+    values.only === 'default' || (await measureWithTarget()),
+    isSkipped('default') || (await measureDefaultBackups({ home, bytes, files })),
   ];
   process.exitCode = Number(areAimsMet.includes(false));
 } finally {
-  await lab.down();
   rmSync(home, { recursive: true });
 }
