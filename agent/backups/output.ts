@@ -6,6 +6,7 @@
 import type { Millis } from '../../lib/clock.js';
 import { truncateToBytes } from '../../lib/truncate.js';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
+import { formatBytes } from '../../lib/format.js';
 import { limits } from '../../lib/limits.js';
 import { formatMillis } from '../../lib/units.js';
 import type { CallProgress } from '../../model/volume/calls/calls.js';
@@ -172,7 +173,7 @@ export class ResticErrorCollector {
   }
 
   /** Returns the error for an exit code other than 0. */
-  createExitError(code: number): SwarmError {
+  createExitError(code: number, memoryBytes: number = limits.restic_memory_bytes): SwarmError {
     const [address, command] = [this.#address, this.#command];
     if (code === EXIT.missing) return swarmError('REPOSITORY_MISSING', { address });
     if (code === EXIT.password) return swarmError('REPOSITORY_PASSWORD', { address });
@@ -184,8 +185,7 @@ export class ResticErrorCollector {
       });
     if (code === EXIT.incomplete && command === 'backup')
       return swarmError('BACKUP_UNREADABLE', { detail: this.detail });
-    if (code === SIGKILL_EXIT_CODE)
-      return swarmError('RESTIC_KILLED', { command, memory: `${limits.restic_memory_bytes / 1024 ** 3} GiB` });
+    if (code === SIGKILL_EXIT_CODE) return swarmError('RESTIC_KILLED', { command, memory: formatBytes(memoryBytes) });
     // Leave out errors about single files and about restic's own files: a full disk there is the node's disk, not the
     // target's.
     const lines = [

@@ -112,7 +112,9 @@ export class ResticContainer extends ToolContainer {
   }
 
   async #open(options: ResticContainerOptions): Promise<void> {
-    const { containerRoot } = await this.deps.engine.info();
+    const { containerRoot, memoryBytes } = await this.deps.engine.info();
+    if (this.held)
+      this.memoryBytes = Math.min(this.memoryBytes, Math.floor(limits.held_restic_memory_share * memoryBytes));
     await this.#socket?.listen(containerRoot);
     await this.create(this.#buildSettings(options, containerRoot.uid !== 0)).catch((cause: unknown) => {
       if (this.held || !hasCode(cause, 'BIND_SOURCE_MISSING')) throw cause;
@@ -148,7 +150,7 @@ export class ResticContainer extends ToolContainer {
       Env: [
         `RESTIC_CACHE_DIR=${layout.cache}`,
         'RESTIC_PROGRESS_FPS=1',
-        `GOMEMLIMIT=${0.75 * limits.restic_memory_bytes}`,
+        `GOMEMLIMIT=${Math.floor(0.75 * this.memoryBytes)}`,
         'TZ=UTC',
         ...access.env,
       ],

@@ -192,7 +192,7 @@ class ResticCommand {
       },
       interrupt: () => container.remove(),
       failure: (code) => {
-        const failure = this.errors.createExitError(code);
+        const failure = this.errors.createExitError(code, container.memoryBytes);
         if (!options.isAcceptable?.(failure, this.errors)) return failure;
         this.acceptedFailure = failure;
         return undefined;

@@ -33,6 +33,8 @@ export abstract class ToolContainer {
   /** The abort signal of the operation (such as a backup or a restore) that currently uses this container. */
   signal: AbortSignal;
   readonly name: string;
+  /** The container's limit. Set it before `create`. */
+  memoryBytes: number = limits.restic_memory_bytes;
   readonly #image: string;
   #id = '';
   #stdin: Duplex | undefined;
@@ -127,7 +129,7 @@ export abstract class ToolContainer {
         AutoRemove: true,
         Init: false,
         LogConfig: { Type: 'none', Config: {} },
-        Memory: limits.restic_memory_bytes,
+        Memory: this.memoryBytes,
         // The node's tasks have priority for CPU and memory.
         CpuShares: 256,
         OomScoreAdj: 500,

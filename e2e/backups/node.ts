@@ -34,13 +34,16 @@ interface CallOptions {
 export class BackupNode {
   readonly #lab: Lab;
   readonly #host: string;
-  readonly #socket: string;
   #restores = 0;
 
   constructor(lab: Lab, host: string) {
     this.#lab = lab;
     this.#host = host;
-    this.#socket = join(dirname(lab.engineSocket(host)), '..', SOCKET);
+  }
+
+  /** It changes with each boot of the host. */
+  get #socket(): string {
+    return join(dirname(this.#lab.engineSocket(this.#host)), '..', SOCKET);
   }
 
   /** `ahead`: by how many ms its clock is ahead. */

@@ -2,6 +2,8 @@
 export const resticLimits = {
   /** restic keeps a repository's index in memory. */
   restic_memory_bytes: 2 * 1024 ** 3,
+  /** For the built-in target, which nobody has asked for, it also gets at most this share of its host's memory. */
+  held_restic_memory_share: 0.5,
   /** restic has this long to remove its lock when it is stopped. */
   restic_stop_ms: 10_000,
   /**

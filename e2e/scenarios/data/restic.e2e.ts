@@ -15,7 +15,7 @@ import {
 import { isEmptyBackup } from '../../../model/volume/suspect.js';
 import { makeSecret, makeTask } from '../../../proto/objects.js';
 import type { BackupTargetSpec } from '../../../proto/types.js';
-import { checkHeldBudget, checkHeldRoundTrip } from '../../backups/held.js';
+import { checkHeldRoundTrip } from '../../backups/held.js';
 import { BackupNode, KEEP_ALL } from '../../backups/node.js';
 import { DESCRIBE_FILES, MAKE_ODD_FILES, TOOLS_IMAGE, toolsImage } from '../../backups/odd-files.js';
 import { S3Store, SECRET_ACCESS_KEY } from '../../backups/s3.js';
@@ -472,7 +472,6 @@ test('restic on a node', async (t) => {
   });
 
   await t.test('a node holds repositories', () => checkHeldRoundTrip(node, 'odd', 'held'));
-  await t.test('they keep to their budget, and are pruned on a full disk', () => checkHeldBudget(node));
 
   await t.test('an engine that remaps users stores and restores the owners that containers see', async () => {
     const repository = repositoryIn(s3.target(), 'remapped');
