@@ -10,6 +10,7 @@ import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import type { Service } from '../../../proto/types.js';
 import { isNodeUp } from '../../data/backups/nodes.js';
 import { findHostPaths } from '../../data/host-paths/find.js';
+import { queryHostPaths } from '../../data/host-paths/query-nodes.js';
 import type { RestoredVolumePlacement } from './plan-volumes.js';
 import { findFolderEntry } from './restore-folders.js';
 
@@ -47,4 +48,23 @@ export async function checkBindSources(
   if (missing.length === 0 || isAnyUp(pathSearch.unanswered_node_ids)) return;
   const why = `its services mount ${formatShortList(missing)} from their host, which neither the set nor a node has. Copy or create that first`;
   throw swarmError('STACK_RESTORE_IMPOSSIBLE', { stack, why });
+}
+
+/** Returns the host folders that each of their nodes has reported as missing or empty. */
+export async function listAbsentFolders(
+  options: Parameters<typeof findHostPaths>[0],
+  volumes: readonly RestoredVolumePlacement[],
+  signal: AbortSignal,
+): Promise<string[]> {
+  const places = volumes.flatMap(({ source: { host_folder: folder }, nodeId }) =>
+    folder && !folder.is_read_only ? { path: folder.path, nodeId } : [],
+  );
+  const queries = [...Map.groupBy(places, ({ nodeId }) => nodeId)].flatMap(([nodeId, own]) => {
+    const node = options.store.view.nodes.get(nodeId);
+    return node ? { node, paths: own.map(({ path }) => path) } : [];
+  });
+  const findings = await queryHostPaths(options, queries, signal);
+  const isAbsent = ({ path, nodeId }: (typeof places)[number]): boolean =>
+    ['missing', 'empty'].includes(findings.get(nodeId)?.get(path)?.content ?? '');
+  return [...Map.groupBy(places, ({ path }) => path)].flatMap(([path, all]) => (all.every(isAbsent) ? path : []));
 }

@@ -28,7 +28,7 @@ import type {
   VolumePolicy,
 } from '../../../proto/types.js';
 import { findWithholdReason, type BindKinds } from './copy-binds.js';
-import { isCopiedFolder, withFoldersAsVolumes } from './restore-folders.js';
+import { withFoldersAsVolumes } from './restore-folders.js';
 
 type Labels = Record<string, string>;
 
@@ -99,9 +99,7 @@ class ManifestCopier {
         .map((secret) => ({ ...secret, spec: this.#copySpec(secret.spec) }))
         .concat(secrets.filter(isVariableSecret)),
       configs: configs.map((config) => ({ ...config, spec: this.#copySpec(config.spec) })),
-      volumes: volumes
-        .filter((volume) => !volume.host_folder || isCopiedFolder(volume))
-        .map((volume) => this.#copyVolume(volume)),
+      volumes: volumes.map((volume) => this.#copyVolume(volume)),
     };
   }
 

@@ -30,7 +30,8 @@ async function write(world: DefaultWorld, text: string, path = DATA): Promise<vo
 }
 
 /** The stack is deployed in /srv/shop. Its service mounts the path, which only h1 has, and a volume. */
-async function deploy(path: string, overrides: SpecOverrides): Promise<DefaultWorld> {
+async function deploy(mount: string, overrides: SpecOverrides): Promise<DefaultWorld> {
+  const path = mount.replace(':ro', '');
   const world = await DefaultWorld.open({});
   const callNode = (node: string, _: string, { paths }: { paths: string[] }) =>
     Promise.resolve({
@@ -41,7 +42,7 @@ async function deploy(path: string, overrides: SpecOverrides): Promise<DefaultWo
     });
   new HostPathSurveyor({ ...world.cluster.options, callNode: callNode as CallNode }).start();
   world.nodes.data.set(`h1:${formatFolderRecordName(path)}`, '');
-  await world.deploy({ a: '' }, mounting([path, 'shop_a'], overrides));
+  await world.deploy({ a: '' }, mounting([mount, 'shop_a'], overrides));
   await world.pass(MINUTE);
   const definition = { id: 'shop.1', stack: 'shop', files: { folder: '/srv/shop' } };
   const object = getCodec<object, StackDefinition>('StackDefinition').canonical(definition);
@@ -101,6 +102,29 @@ test("a copy writes to its own data in place of the project's folder", async () 
   const { type, source, read_only } = spec.container_spec.mounts.find(({ target }) => target === '/0')!;
   assert.deepEqual([type, read_only, world.nodes.data.get(`${node_id}:${source}`)], ['volume', false, 'first']);
   assert.equal(read(world), 'later');
+});
+
+test("a copy has the set's read-only files too, since a new host would lack them", async () => {
+  const world = await deploy(`${DATA}:ro`, TO_VAULT);
+  await world.write('first');
+  await world.sets.backUp();
+  const { warnings } = await world.sets.beginRestore({ copy_name: 'try' });
+  assert.match(await world.sets.result('try'), /^succeeded/);
+  const { type, read_only } = listRunning(world, 'try_a')[0]!.spec.container_spec.mounts[0]!;
+  assert.deepEqual([type, read_only, warnings], ['volume', true, []]);
+});
+
+test('a restore asks about a folder only if its node has something there', async () => {
+  const world = await open(DATA, TO_VAULT);
+  await world.sets.backUp();
+  const findAction = async (content: 'files' | 'missing') => {
+    world.nodes.more['host-paths'] = ({ paths }: { paths: string[] }) => ({
+      found: paths.map(() => ({ content, shared: false, real_path: '' })),
+    });
+    const { steps } = await world.sets.beginRestore({ dry_run: true });
+    return steps.find(({ name }) => name === DATA)?.action;
+  };
+  assert.deepEqual([await findAction('files'), await findAction('missing')], ['replace', 'create']);
 });
 
 test('written data outside the project makes sets partial, which is a risk with a cure, and no alarm', async () => {

@@ -27,7 +27,7 @@ import { fieldError, isNameComponent } from '../../rules/validate/errors.js';
 import type { StoreView } from '../../store/kinds.js';
 import type { Store } from '../../store/types.js';
 import { listStackServices } from '../deploys/stack.js';
-import { checkBindSources } from './bind-sources.js';
+import { listAbsentFolders, checkBindSources } from './bind-sources.js';
 import { listBackupSets, selectTargets } from './catalog.js';
 import { chooseBackupSet } from './choose-set.js';
 import { planBackupSetVolumes, requireStackPolicy } from './contents.js';
@@ -156,7 +156,7 @@ export class BackupSetApi {
   ): Promise<RestoreStackResponse & { set: BackupSet }> {
     const { store, clock, random } = this.#options;
     const { view } = store;
-    const [{ planStackRestore }, { readBackupSet: readSet }] = await Promise.all([
+    const [{ planStackRestore, withAbsentFolders }, { readBackupSet: readSet }] = await Promise.all([
       import('./restore-plan.js'),
       import('./set-archive.js'),
     ]);
@@ -170,7 +170,9 @@ export class BackupSetApi {
     const { data_only = null } = request;
     const binds = data_only ? undefined : await classifyBindSources(this.#options, manifest, stack, caller.signal);
     const context = { view, now: clock.now(), newId: () => generateId(random) };
-    const { steps, replaces, ...plan } = planStackRestore(context, manifest, { ...request, stack, data_only }, binds);
+    const planned = planStackRestore(context, manifest, { ...request, stack, data_only }, binds);
+    const absent = data_only ? [] : await listAbsentFolders(this.#options, planned.volumes, caller.signal);
+    const { steps, replaces, ...plan } = withAbsentFolders(planned, absent);
     await checkBindSources(this.#options, { stack, ...plan }, caller.signal);
     // A stack that keeps its services keeps its directories.
     const directories = data_only

@@ -21,12 +21,20 @@ export const findFolderEntry = <Entry extends FolderEntry>(
     .filter(({ host_folder }) => host_folder && isWithin(path, host_folder.path))
     .sort((a, b) => (b.host_folder?.path.length ?? 0) - (a.host_folder?.path.length ?? 0))[0];
 
-/** A copy gets a volume in place of each writable folder. It can read the others where they are. */
-export const isCopiedFolder = ({ host_folder }: FolderEntry): boolean => host_folder?.is_read_only === false;
+/** A volume would tie the readers of a folder to one node, so several of them read it where it is. */
+function isCopied({ volumes, services }: SetManifest, { name, host_folder }: FolderEntry): boolean {
+  if (!host_folder?.is_read_only) return true;
+  const readers = services.filter(({ spec }) =>
+    listMountedFolders(spec.task_template).some((path) => isWithin(path, host_folder.path)),
+  );
+  const replicas = readers.reduce((sum, { spec }) => sum + (spec.mode.replicated?.replicas ?? Infinity), 0);
+  return replicas <= 1 && volumes.filter((other) => other.name === name).length === 1;
+}
 
-/** Returns the manifest as if its services had mounted volumes with the names of those folders' records. */
+/** Returns the manifest of a copy, whose services mount volumes with the names of the folders' records. */
 export function withFoldersAsVolumes(manifest: SetManifest): SetManifest {
-  return { ...manifest, services: manifest.services.map((service) => convertService(manifest.volumes, service)) };
+  const volumes = manifest.volumes.filter((entry) => isCopied(manifest, entry));
+  return { ...manifest, volumes, services: manifest.services.map((service) => convertService(volumes, service)) };
 }
 
 function convertService(entries: readonly FolderEntry[], service: Service): Service {
@@ -60,7 +68,7 @@ interface CopiedFolderMount {
 function toCopiedFolderMount(entries: readonly FolderEntry[], mount: Mount): CopiedFolderMount | undefined {
   const path = findMountedFolder(mount);
   const entry = path === undefined ? undefined : findFolderEntry(entries, path);
-  if (path === undefined || !entry?.host_folder || !isCopiedFolder(entry)) return undefined;
+  if (path === undefined || !entry?.host_folder) return undefined;
   const { name, host_folder: folder } = entry;
   const { target, read_only } = mount;
   const subpath = folder.file || posix.relative(folder.path, path);

@@ -127,7 +127,7 @@ export function planStackRestore(
       return listRestoredHostnameWarnings(service, [...tasks], isCopy);
     }),
     ...volumes.flatMap(({ record }) => listBackupAgeWarnings(record, original.set.time)),
-    ...describeMissingContents(manifest),
+    ...describeMissingContents(manifest, original),
     ...(parseRehearsalStackName(stack) === undefined ? listStoppedWarnings(stack, services) : []),
   );
   return {
@@ -137,8 +137,23 @@ export function planStackRestore(
     services,
     steps,
     warnings,
-    replaces: steps.some(({ action }) => action === 'replace' || action === 'remove'),
+    replaces: steps.some(isReplacingStep),
   };
+}
+
+const SET_ASIDE_DETAIL = '. What is there is set aside';
+
+const isReplacingStep = ({ action }: RestoreStep): boolean => action === 'replace' || action === 'remove';
+
+/** Returns the plan without the replacement of these host folders, since nothing is there. */
+export function withAbsentFolders(plan: StackRestorePlan, paths: readonly string[]): StackRestorePlan {
+  if (paths.length === 0) return plan;
+  const steps = plan.steps.map((step): RestoreStep =>
+    step.kind === 'folder' && paths.includes(step.name)
+      ? { ...step, action: 'create', detail: step.detail.replace(SET_ASIDE_DETAIL, '') }
+      : step,
+  );
+  return { ...plan, steps, replaces: steps.some(isReplacingStep) };
 }
 
 function planDataRestore(view: StoreView, manifest: SetManifest, stack: string, selected: string[]): StackRestorePlan {
@@ -303,7 +318,7 @@ function toVolumeStep(view: StoreView, { source, record, nodeId }: RestoredVolum
   if (source.host_folder) {
     const { path: name, is_read_only } = source.host_folder;
     if (is_read_only) return { kind: 'folder', name, action: 'create', detail: `${location}, unless it is there` };
-    return { kind: 'folder', name, action: 'replace', detail: `${location}. What is there is set aside` };
+    return { kind: 'folder', name, action: 'replace', detail: location + SET_ASIDE_DETAIL };
   }
   if (!record.has_data) return { kind: 'volume', name: record.name, action: 'create', detail: location };
   return {
@@ -346,12 +361,12 @@ export function listStoppedWarnings(stack: string, services: readonly Service[])
  * Returns warnings about the volumes, host paths and images that the services need but the set lacks. An "unpulled"
  * image is one that nodes never pull from a registry (`--pull never`).
  */
-function describeMissingContents(manifest: SetManifest): string[] {
+function describeMissingContents(manifest: SetManifest, original: SetManifest): string[] {
   const { services, images } = manifest;
   const volumes = services.flatMap(({ spec }) => listMissingVolumes(spec, manifest));
   const paths = services
     .flatMap(({ spec }) => listHostBinds(buildFirstSlotTask(spec)).map(({ path }) => path))
-    .filter((path) => isUserPath(path) && !findFolderEntry(manifest.volumes, path));
+    .filter((path) => isUserPath(path) && !findFolderEntry(original.volumes, path));
   const missingImages = listUnpulledImages(services).filter((name) => !images.some((image) => image.name === name));
   return [
     ...[...new Set(volumes)].map((name) => `the volume ${name} is not in the set. It stays as it is, or starts empty`),
