@@ -9,6 +9,7 @@ import type { RestoreVolumeRequest } from '../../../../proto/gen/swarm/v1/Restor
 import type { VolumePolicyInput } from '../../../../proto/gen/swarm/v1/VolumePolicy.js';
 import { makeBackupTarget, makeNode, makeService } from '../../../../proto/objects.js';
 import type { Task } from '../../../../proto/types.js';
+import { findStartObstacle } from '../../../rules/placement/start-obstacle.js';
 import type { LeaderLoop } from '../../../store/types.js';
 import { NO_MONITORING, NO_PULLS } from '../../../testing/unused-dependencies.js';
 import { VolumeStore } from '../../../testing/volumes.js';
@@ -144,7 +145,10 @@ export class BackupWorld {
         const volumes = service ? listVolumeBindings(task, service, view).flatMap(({ volume }) => volume ?? []) : [];
         const [home, ...others] = new Set(volumes.map(({ node_id }) => node_id));
         if (!home) return [];
-        const runs = others.length === 0 && isNodeUp(view, home) && !volumes.some(({ hold }) => hold);
+        const node = view.nodes.get(home);
+        const isAdmitted =
+          task.node_id === home || (node && !findStartObstacle(view, task, { node, listTasksWithMounts: () => [] }));
+        const runs = isAdmitted && others.length === 0 && isNodeUp(view, home) && !volumes.some(({ hold }) => hold);
         if (task.node_id === (runs ? home : '')) return [];
         const status: Task['status'] = { ...task.status, state: runs ? 'running' : 'pending' };
         return [{ action: 'update', kind: 'task', object: { ...task, node_id: runs ? home : '', status } }];
