@@ -5,7 +5,7 @@ import { isSameImage } from '../app-upgrade/definition.js';
 import { getImageDigest } from '../image/reference.js';
 import { compareTagVersions } from '../image/tag-version.js';
 
-export interface ImageHistoryView {
+interface ImageHistoryView {
   datasets: { get(id: string): Dataset | undefined };
 }
 

@@ -25,7 +25,7 @@ import type {
   Volume,
 } from '../../proto/types.js';
 import type { TrialContext } from '../advice/trials.js';
-import type { ImageHistoryView } from '../dataset/images.js';
+import type { DatasetLookup } from '../dataset/use.js';
 import type { CertificateView } from '../route/certificate-report.js';
 import type { RequestPeriod, RequestTimeSpan } from '../usage/requests.js';
 import type { AlertTimes } from './times.js';
@@ -36,7 +36,8 @@ interface ObjectTable<T> {
 }
 
 /** The part of a manager's store that the health rules read. */
-export interface HealthView extends CertificateView, ImageHistoryView {
+export interface HealthView extends CertificateView {
+  datasets: DatasetLookup;
   nodes: ObjectTable<Node> & { readonly size: number };
   services: ObjectTable<Service> & { byName(name: string): Service | undefined };
   tasks: { byService(serviceId: string): Iterable<Task>; byNode(nodeId: string): Iterable<Task> };
