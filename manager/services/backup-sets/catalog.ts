@@ -12,7 +12,7 @@ import { hasCode, getErrorMessage, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { mapConcurrently } from '../../../lib/map-concurrently.js';
 import {
-  findWrittenBackupPolicy,
+  findStackBackupPolicy,
   formatBackupSetRepositoryId,
   parseBackupSetRepositoryId,
 } from '../../../model/stack/backup.js';
@@ -157,11 +157,14 @@ export async function listBackupSets(
 }
 
 /**
- * Returns the targets to search: the requested one, that of the stack's `x-backup`, or else all that have a recovery
+ * Returns the targets to search: the requested one, that of the stack's policy, or else all that have a recovery
  * key. Throws NOT_FOUND, MISSING_FIELD.
  */
 export function selectTargets(view: StoreView, { stack, target }: ListBackupSetsRequest): BackupTarget[] {
-  const targetName = target || findWrittenBackupPolicy(view.services.byStack(stack))?.target;
+  const policy = findStackBackupPolicy(view.services.byStack(stack), view.cluster());
+  // Until its first default set, a stack may be waiting for the restore of an earlier one from any target.
+  const hasSets = !isBuiltIn(policy) || Boolean(view.stackBackups.get(stack)?.status.holder_ids.length);
+  const targetName = target || (hasSets && policy?.target);
   if (targetName) return [resolveAnyTarget(view, targetName)];
   const allTargets = listAllTargets(view);
   if (allTargets.length === 0)

@@ -153,6 +153,26 @@ test('a move ends a default set at once, which is no failure, and the next one f
   assert.deepEqual(Object.values(world.copies()), [['first', 'second']]);
 });
 
+test('while its data is lost, a stack tries no set and adds no alert, and it catches up at once', async () => {
+  const world = await DefaultWorld.withSet({ a: 'h3' });
+  await world.write('second');
+  await world.cluster.setDown('h3');
+  const { length } = world.sets.record().history;
+  await world.pass(HOUR);
+  assert.deepEqual([world.sets.record().history.length, world.problems()], [length, []]);
+  await world.cluster.setUp('h3');
+  assert.deepEqual(world.problems(), []);
+  await world.pass(MINUTE);
+  assert.deepEqual(Object.values(world.copies()), [['first', 'second']]);
+});
+
+test('a default set restores while an unrelated target is down', async () => {
+  const world = await DefaultWorld.withSet();
+  world.nodes.fail('target-list');
+  await world.sets.beginRestore();
+  assert.match(await world.sets.result(), /^succeeded/);
+});
+
 test('a default set ends with its stack', async () => {
   const world = await DefaultWorld.open();
   world.nodes.before = (name) => (name === 'backup-store' ? HOUR : undefined);

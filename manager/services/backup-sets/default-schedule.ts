@@ -74,9 +74,7 @@ function withSkipReviewed({ view, now }: StoreMoment, volume: Volume, retriesUnt
 
 /** A stack is skipped if all its volumes are. That explains why its last set has failed. */
 export function withStackSkip(view: StoreView, stack: string, status: BackupStatus): BackupStatus {
-  const skips = listBackupSetVolumes(view, stack).map(({ policy, backup_status }) =>
-    isBuiltIn(policy.backup) ? backup_status.skip : null,
-  );
+  const skips = listBackupSetVolumes(view, stack).map((volume) => findActiveSkip(volume) ?? null);
   const skip = skips.includes(null) ? null : (skips[0] ?? null);
   const next = skip ? { ...status, skip, failure: '', given_up: '' } : { ...status, skip };
   return isSameMessage(next, status) ? status : next;

@@ -10,6 +10,7 @@ import { formatRehearsalStackName, findStackBackupPolicy } from '../../../model/
 import { isDefaultBackup } from '../../../model/volume/activity.js';
 import { stackAllows } from '../../../model/volume/arbiter.js';
 import { isBuiltIn } from '../../../model/volume/built-in.js';
+import { isTrueCopyLost } from '../../../model/volume/fallbacks.js';
 import { getBackupMethod } from '../../../model/volume/methods/table.js';
 import type { MissingVolume } from '../../../proto/gen/swarm/v1/MissingVolume.js';
 import type { StackBackup, StackBackupPolicy, StackOperation } from '../../../proto/types.js';
@@ -87,6 +88,12 @@ function decideDefaultBackup(
   policy: StackBackupPolicy,
 ): BackupScheduleDecision {
   const { view } = context;
+  const { last_turn, last_good_at } = record.status;
+  // While all data is lost, each set would only fail, and add its alert to that of the node.
+  const isPaused = listBackupSetVolumes(view, record.id).every((volume) => isTrueCopyLost(volume, view));
+  const turn = isPaused ? '' : last_turn || last_good_at;
+  if (turn !== last_turn) return { changes: [writeStackRecord(view, withBackupStatus(record, { last_turn: turn }))] };
+  if (isPaused) return {};
   const reviews = planSkipReview(context, record.id, -Infinity);
   const status = withStackSkip(view, record.id, record.status);
   if (reviews.length > 0 || status !== record.status)

@@ -28,8 +28,8 @@ export const STARTUP_DELAY: Millis = 10_000;
 const REQUEUE_DELAY: Millis = 500;
 
 /** What decides whether a default backup is due before its turn. */
-const describePlace = ({ node_id, generation, has_data, stacks, backup_status }: Volume): string =>
-  [node_id, generation, has_data, backup_status.skip?.message, ...stacks].join();
+const describePlace = ({ node_id, generation, has_data, missing, stacks, backup_status }: Volume): string =>
+  [node_id, generation, has_data, missing, backup_status.skip?.message, ...stacks].join();
 const describeHolder = (node: Node): string => [node.status.state, node.spec.availability, getNodeLevel(node)].join();
 
 /** The loop's keys are stack names. */
