@@ -11,7 +11,7 @@ test('history plan: a third of the seeds have no fault, and the others have all 
   const faults = plans.map(({ steps }) => steps.flatMap((step) => ('fault' in step ? step.fault.type : [])));
   const without = faults.filter(({ length }) => length === 0).length;
   assert.ok(without > 290 && without < 380, `${without} of 1000`);
-  assert.deepEqual(new Set(faults.flat()), new Set(FAULT_TYPES));
+  assert.deepEqual(new Set(faults.flat()), new Set([...FAULT_TYPES, 'full-disk']));
 });
 
 test('history plan: half of the seeds have three managers, and a fifth a fault of minutes', () => {

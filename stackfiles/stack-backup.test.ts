@@ -25,6 +25,20 @@ const DEFAULTS = {
   excluded: [],
 };
 
+test('without a target, "false" opts a volume or the stack out of default backups, and nothing else is stored', () => {
+  assert.equal(specOf(stack()).backup_opt_out, null);
+  assert.equal(specOf(stack('x-on-loss: restore')).backup_opt_out, null);
+  assert.deepEqual(specOf(stack('x-backup: false')).backup_opt_out, { stack: false, sources: ['st_data'] });
+  assert.equal(specOf(KEY + stack('x-backup: false')).backup_opt_out, null);
+  const off = `x-backup: false\n${stack()}`;
+  for (const files of [[off], [printed(off)], [KEY + stack(), 'x-backup: false\n']]) {
+    const { backup_opt_out, stack_backup } = specOf(...files);
+    assert.deepEqual([backup_opt_out, stack_backup], [{ stack: true, sources: [] }, null]);
+  }
+  assert.deepEqual(specOf(off, KEY).stack_backup, DEFAULTS);
+  assert.throws(() => specOf(`x-backup: false\n${stack('x-on-loss: restore')}`), /remove "x-backup: false"/);
+});
+
 test('the key reaches every service and job, and `stack config` prints the same stack', () => {
   const loaded = load(`${KEY}${stack()} web: {image: b, x-pre-deploy: migrate}\n`);
   for (const key of ['db', 'web', 'web-pre-deploy']) assert.deepEqual(serviceSpec(loaded, key).stack_backup, DEFAULTS);

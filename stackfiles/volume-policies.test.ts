@@ -72,8 +72,8 @@ test('a wrong or missing value is refused with its place and the cause', () => {
   const stop = 'to: v, method: stop';
   const cases: [string, RegExp][] = [
     ['x-on-loss: Wait', /"Wait" is not one of wait, restore, empty/],
-    ['x-on-loss: restore', /"restore" needs backups/],
-    ['x-on-loss: {action: restore}', /"restore" needs backups/],
+    ['x-backup: false, x-on-loss: restore', /"restore" needs backups: remove "x-backup: false"/],
+    ['x-backup: false, x-on-loss: {action: restore}', /"restore" needs backups/],
     [`x-backup: {${stop}}, x-on-loss: {after: 5m}`, /add "action: restore"/],
     [`x-backup: {${stop}}, x-on-loss: {action: wait, after: 5m}`, /"wait" is not one of restore/],
     [`x-backup: {${stop}}, x-on-loss: {action: restore, after: 179s}`, /"after" must be at least 3m/],

@@ -93,7 +93,7 @@ export function listSeparations({ faults, absences, managers }: History, host: s
 
 /** `stack follow` changes services only through the deploys of commits, which have records of their own. */
 export const isReadOnly = (command: CommandRecord): boolean =>
-  /^(status|stack backups|node ls|join-token|service ps|stack follow)/.test(formatCommand(command));
+  /^(status|volume ls|node ls|join-token|service ps|stack follow)/.test(formatCommand(command));
 
 export const isBackup = (command: CommandRecord): boolean => /^(stack|volume) backup /.test(formatCommand(command));
 

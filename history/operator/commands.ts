@@ -174,7 +174,7 @@ async function backUpAll(operator: Operator): Promise<void> {
 /** Most seeds would otherwise end before the first default set begins. */
 async function waitForDefaultSet(operator: Operator): Promise<void> {
   await sleep(operator.backend.clock, FIRST_SET_TIME);
-  await operator.run(`stack backups ${MAIN_STACK}`);
+  await operator.run('volume ls');
 }
 
 function drain(operator: Operator, dice: Dice): Promise<unknown> {
@@ -431,7 +431,7 @@ export const FOLLOW_UPS: Readonly<Record<string, Omit<CommandKind, 'share'>>> = 
   'first default set': {
     weight: 24,
     applies: (operator) =>
-      hasStack(operator) && operator.project.backup === 'default' && !hasRun(operator, /^stack backups/),
+      hasStack(operator) && operator.project.backup === 'default' && !hasRun(operator, /^volume ls/),
     run: waitForDefaultSet,
   },
   init: { applies: ({ hasSwarm }) => !hasSwarm, run: init },
