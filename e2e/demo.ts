@@ -3,6 +3,8 @@ import { getErrorMessage } from '../lib/errors.js';
 import { forward } from './demo/forward.js';
 import { DemoPage } from './demo/page.js';
 import { HOSTS, RESULT, say, STACK, STACK_FILE, Story, VOTE } from './demo/story.js';
+import { loadImage } from './images/load.js';
+import { resticImage } from './images/restic.js';
 import { votingImages } from './images/voting-app.js';
 import { Lab } from './lab/lab.js';
 import { stopSignal } from './lab/signals.js';
@@ -64,13 +66,20 @@ async function staying(stopped: Promise<unknown>): Promise<void> {
 }
 
 /** `page`: undefined if nobody watches. */
-async function tell(story: Story, page: DemoPage | undefined): Promise<'told'> {
-  const [images] = await Promise.all([votingImages(), story.formCluster().then(() => page?.invite())]);
+async function tell(lab: Lab, story: Story, page: DemoPage | undefined): Promise<'told'> {
+  const [images, restic] = await Promise.all([
+    votingImages(),
+    resticImage(),
+    story.formCluster().then(() => page?.invite()),
+  ]);
+  await loadImage(lab, restic);
   await story.deploy(images);
   await story.vote();
   await story.scaleAndRoll();
   if (page) await story.drain();
+  await story.takeNotes();
   await story.loseHost();
+  await story.restoreNotes();
   return 'told';
 }
 
@@ -80,7 +89,7 @@ async function demo(stopped: Promise<unknown>): Promise<void> {
   const page = options.once ? undefined : new DemoPage(lab);
   try {
     const story = new Story(lab);
-    const outcome = await Promise.race([tell(story, page), stopped]).catch(async (error: unknown) => {
+    const outcome = await Promise.race([tell(lab, story, page), stopped]).catch(async (error: unknown) => {
       console.error(`\n${getErrorMessage(error)}`);
       await explain(lab);
       throw error;

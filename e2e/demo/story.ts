@@ -15,6 +15,7 @@ export const STACK = 'voting';
 export const STACK_FILE = 'stackfiles/examples/voting-app.yml';
 export const VOTE = { port: 5000, service: `${STACK}_vote` };
 export const RESULT = { port: 5001 };
+const NOTES = { stack: 'notes', service: 'notes_book', file: 'e2e/demo/notes.yml', text: 'order more tea' };
 /** Not the usual port 5000, because the page for voting uses it. */
 const REGISTRY_PORT = 6000;
 /** Votes per second. */
@@ -99,9 +100,33 @@ export class Story {
     this.#told(await load.stop());
   }
 
-  async loseHost(): Promise<void> {
+  /** Needs the image of restic on the hosts. */
+  async takeNotes(): Promise<void> {
+    const victim = await this.#chooseVictim();
+    say(`a notebook on ${victim}; nobody has set up backups`);
+    const label = (host: string) => this.#lab.swarm('h1', ['node', 'update', '--label-add', 'notes=true', host]);
+    await label(victim);
+    await this.#show('h1', 'stack', 'deploy', '--quiet', '--resolve-image', 'never', '-c', NOTES.file, NOTES.stack);
+    await label('h1');
+    await this.#show('h1', 'exec', NOTES.service, 'sh', '-c', `echo ${NOTES.text} >/pages/monday`);
+    say('its first backup would follow by itself in a minute or two, so ask for it now');
+    await this.#show('h1', 'stack', 'backup', NOTES.stack);
+  }
+
+  async restoreNotes(): Promise<void> {
+    say(`the notebook waits for its data; if ${this.#off} is gone for good, one command brings it back`);
+    await this.#show('h1', 'node', 'restore', '--yes', this.#off);
+    await until('the notebook runs again', async () => (await this.#hostsOf(NOTES.service)).includes('h1'));
+    await this.#show('h1', 'exec', NOTES.service, 'cat', '/pages/monday');
+  }
+
+  async #chooseVictim(): Promise<string> {
     const hosts = await this.#hostsOf(VOTE.service);
-    const victim = must(hosts.filter((host) => host !== 'h1').at(-1), 'a host with a task of vote beside h1');
+    return must(hosts.filter((host) => host !== 'h1').at(-1), 'a host with a task of vote beside h1');
+  }
+
+  async loseHost(): Promise<void> {
+    const victim = await this.#chooseVictim();
     const [at = '', from = ''] = ['h2', 'h3', 'h4'].filter((host) => host !== victim);
     say(`people vote on, at ${at}; ${victim}, on which one of the tasks of ${VOTE.service} runs, loses its power`);
     const load = await this.#people(from, at, 'a', IMPATIENT);

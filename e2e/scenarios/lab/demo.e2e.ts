@@ -131,6 +131,7 @@ function assertStory(told: string): void {
   // No vote fails, except while a host loses its power.
   assert.ok((told.match(/^\d+ votes taken, 0 not; .*$/gm)?.length ?? 0) >= 4, told);
   times(/^\d+ votes taken, \d+ not.*; \d+ by version 1, \d+ by version 2; by [3-6] tasks$/gm, 1);
+  times(/^order more tea$/gm, 1);
   times(/^every vote that was taken is counted/gm, 3);
 }
 
