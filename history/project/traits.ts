@@ -1,6 +1,14 @@
 /** Ways to keep and to update a site that a drawn project gets afterwards. Each has a name that `--only` takes. */
 import type { Dice } from '../../sim/dice.js';
-import { canBeUpgraded, canShareData, hasOnlyCopy, listStorage, type Project, type Service } from './project.js';
+import {
+  canBeUpgraded,
+  canShareData,
+  hasOnlyCopy,
+  listStorage,
+  type Project,
+  type Service,
+  type Storage,
+} from './project.js';
 
 /** Returns undefined if no service of the project is fit for the trait. */
 type AddTrait = (project: Project, dice: Dice) => Project | undefined;
@@ -32,19 +40,26 @@ const addAnonymousVolume: AddTrait = (project, dice) => {
   return owner && { ...rest, services: others, backup: backup === 'volumes' ? 'stack' : backup };
 };
 
-/** Nobody could know that SQLite must not be open on two hosts, or that each replica has a folder of its own. */
-const maySplitUnseen = (service: Service): boolean =>
-  isAnonymous(service) ||
-  service.keepsDataUnderHostname === true ||
-  (service.id === 'notes' &&
-    listStorage(service).some(({ type }) => type === 'shared folder' || type === 'nfs volume'));
+const toVolume = (storage: Storage): Storage => ({ ...storage, type: 'volume' });
+
+/** Nobody could know that SQLite must not be open on two hosts, so its shared storage always becomes a volume. */
+function drawReplicaStorage(service: Service, dice: Dice): Partial<Service> {
+  const { id, storage, uploads } = service;
+  const isOnNetwork = storage?.type === 'shared folder' || storage?.type === 'nfs volume';
+  if (id !== 'notes' || !storage || !(isOnNetwork || dice.chance(600))) return {};
+  return {
+    storage: toVolume(storage),
+    ...(uploads && { uploads: { ...uploads, storage: toVolume(uploads.storage) } }),
+  };
+}
 
 const addReplicas = changeOne(
-  (service) => hasOnlyCopy(service) && !maySplitUnseen(service),
+  (service) => hasOnlyCopy(service) && !isAnonymous(service),
   (service, dice) => {
     // With `x-shared`, the file says that its program can share files, which this one cannot.
     const sharing = service.savesAtStop ? {} : dice.pick([{}, {}, { isShared: true }, { isShared: false }]);
-    const traits = { mayScale: true, ...sharing };
+    // Each replica has a host name of its own.
+    const traits = { mayScale: true, keepsDataUnderHostname: false, ...sharing, ...drawReplicaStorage(service, dice) };
     return { ...traits, replicas: canShareData({ ...service, ...traits }) ? dice.pick([1, 2, 2, 3]) : 1 };
   },
 );
@@ -61,7 +76,7 @@ const optOutOfBackups: AddTrait = (project) => (project.backup === 'none' ? { ..
 /** `share`: in how many of a thousand seeds it is tried. */
 export const TRAITS = {
   'anonymous volume': { share: 180, add: addAnonymousVolume },
-  replicas: { share: 300, add: addReplicas },
+  replicas: { share: 400, add: addReplicas },
   push: { share: 250, add: addBranch },
   'auto update': { share: 180, add: changeOne(canBeUpgraded, () => ({ updatesItself: true })) },
   'default backups': { share: 300, add: useDefaultBackups },

@@ -28,7 +28,7 @@ export const historyMutations: readonly HistoryMutation[] = [
   {
     title: "takes a database's own image for a program that can share its files",
     file: SHARING,
-    find: 'isRecognized ? kind.name : findServerOfOwnImage(sides)',
+    find: 'isRecognized ? kind.name : findServerOfOwnImage(sides, view)',
     replace: 'isRecognized ? kind.name : undefined',
     rule: 'two servers',
     only: ['service create'],
@@ -155,8 +155,8 @@ export const historyMutations: readonly HistoryMutation[] = [
     title: 'stores an empty backup, and reports it as good',
     // The simulator has a model in the place of the agent's backups.
     file: 'sim/cluster/host/backup-calls.ts',
-    find: 'contentOf(sourceOn(host, source.volume, source.mark))',
-    replace: '{ ...contentOf(sourceOn(host, source.volume, source.mark)), writes: 0n }',
+    find: 'source.frozenCopy ? freezer.read(host, source.volume, source.frozenCopy) : present',
+    replace: '{ ...present, writes: 0n }',
     rule: 'incomplete restore',
     only: ['volume restore'],
     isPromising: (plan) => hasNotesBackups(plan) && !plan.project.freezes,
