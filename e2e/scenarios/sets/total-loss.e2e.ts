@@ -13,8 +13,9 @@ import { Cluster } from '../cluster.js';
 import { clusterWith } from '../data/postgres-stack.js';
 import { printedIn } from '../printed.js';
 import { hostOf } from '../probe.js';
-import { Album, ALBUM_VOLUME } from './album.js';
+import { Album, ALBUM_VOLUME, backUpPatiently } from './album.js';
 import { DB_PASSWORD, Gallery, GALLERY_REPOSITORIES, lacking } from './gallery.js';
+import { Notes, NOTES_REPOSITORIES } from './notes.js';
 import { QUEUE_REPOSITORIES, Queues } from './queues.js';
 import { clusterIdOf, Vault } from './vault.js';
 
@@ -24,11 +25,18 @@ test('total loss: a new host serves the site from the target alone, and each row
   const { lab } = cluster;
   const [vault, site, chapter] = [new Vault(t), new Gallery(t, lab), chapters(t)];
   const lostCluster = await clusterIdOf(cluster);
+  const notes = new Notes(lab, 'h1');
   let before: string[] = [];
 
   await chapter('one key backs up the app and its database on two nodes, and PostgreSQL keeps running', async () => {
     await cluster.waitLongForNodes();
-    await vault.addTo(cluster, [...GALLERY_REPOSITORIES, ALBUM_VOLUME, '_stack.album', ...QUEUE_REPOSITORIES]);
+    await vault.addTo(cluster, [
+      ...GALLERY_REPOSITORIES,
+      ALBUM_VOLUME,
+      '_stack.album',
+      ...QUEUE_REPOSITORIES,
+      ...NOTES_REPOSITORIES,
+    ]);
     await site.deploy('h1', 'one');
     const [web, db] = ['shop_web', 'shop_db'].map((name) => hostOf(cluster, cluster.running(name)[0]!));
     if (web === db) await cluster.swarm('volume', 'move', 'shop_project.uploads', db === 'h1' ? 'h2' : 'h1');
@@ -65,6 +73,26 @@ test('total loss: a new host serves the site from the target alone, and each row
     assert.deepEqual([after[0], after[1], after[2] === stubborn], [plain, locked, false]);
     const keys = ['first', 'second'];
     assert.deepEqual(await queues.findStoredKeys(keys), [keys, keys, keys]);
+  });
+
+  await chapter('a default backup freezes the folders of a project on the server, and restores them', async () => {
+    await notes.create();
+    const container = await notes.findContainer();
+    await backUpPatiently(cluster, 'stack', 'backup', 'notes');
+    assert.equal(await notes.findContainer(), container);
+    await notes.damage();
+    assert.match(await notes.type('swarm stack restore --yes notes'), /\/var\/lib\/notes\/data\.old-/);
+    await notes.assertWhole();
+    assert.equal(await notes.type('cat data.old-*/later title.old-*'), 'spam\nspam\n');
+  });
+
+  await chapter('a set in a target has them too, and a test and an extract leave them alone', async () => {
+    await notes.deploy({ 'x-backup': { to: 'vault', schedule: '@never' } });
+    await notes.type('swarm stack backup notes');
+    await notes.damage();
+    await notes.type('swarm stack restore --test notes');
+    assert.equal(await notes.type('swarm volume extract -q $PWD/data old/note - | tar -xO'), 'first\n');
+    assert.equal(await notes.run('cat /title; ls /data/old'), 'spam\n');
   });
 
   await chapter('one command takes the files out of the backup', async () => {
@@ -105,6 +133,13 @@ test('total loss: a new host serves the site from the target alone, and each row
       /\.old-/,
       'a task has started on an empty volume',
     );
+  });
+
+  await chapter('the new host gets the folders of a project that was on a lost one', async () => {
+    const restored = new Notes(lab, 'h3');
+    await restored.type(`swarm stack restore --target vault --cluster ${lostCluster} notes`);
+    await restored.assertWhole();
+    await restored.type('swarm stack rm notes');
   });
 
   await chapter('no copy uses the reserve of a small disk, and the holes of a file need no room', async () => {
