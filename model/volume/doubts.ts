@@ -15,6 +15,7 @@ import { adviseOnNodeRemoval } from '../advice/node-removal.js';
 import { findObstacle, type AdvisedCommand, type TrialContext } from '../advice/trials.js';
 import { formatNodeArgument } from '../node/name.js';
 import { describeAutomaticRestore } from './backup-age.js';
+import { isBackupReachable } from './built-in.js';
 import { findCopyOnNode, isReturnedTrueCopy, hasSplitCopy, mayLackData } from './copies.js';
 import {
   countSurvivingMembers,
@@ -29,6 +30,7 @@ import {
   describeWholeRestore,
   findMembership,
   getDataStoreName,
+  listMemberVolumes,
   type ServiceLookup,
   type DataStoreMembership,
 } from './membership.js';
@@ -420,7 +422,10 @@ class VolumeAdviceFormatter {
       return this.#tryEmptyStart(
         `replace this member of ${storeName} by the procedure of its program, and let it recover from its peers with`,
       );
-    if (hasBackup(volume, view)) return createStep(describeWholeRestore(volume, membership), 'some');
+    const isSetWhole = membership.members
+      .flatMap((member) => listMemberVolumes(member, view.volumes))
+      .every(({ backup_status }) => isBackupReachable(backup_status, view.nodes));
+    if (hasBackup(volume, view)) return createStep(describeWholeRestore(volume, membership, isSetWhole), 'some');
     const lastResort = this.#tryEmptyStart(
       countSurvivingMembers(membership, volume, view) > 0
         ? 'rebuild it from a surviving member by the disaster recovery of its program, and only then add this member again with'

@@ -55,12 +55,18 @@ export const listMemberVolumes = (
     .flatMap((name) => [...volumes.byName(name)])
     .filter(({ services }) => services.includes(member.service_name));
 
-/** Returns a clause with the commands that restore the whole data store. */
-export function describeWholeRestore({ stacks: [stack] }: Volume, { service, services }: DataStoreMembership): string {
+/**
+ * Returns a clause with the commands that restore the whole data store. `isSetWhole` is false if a lost host has held
+ * the default backups of a member.
+ */
+export function describeWholeRestore(
+  { stacks: [stack] }: Volume,
+  { service, services }: DataStoreMembership,
+  isSetWhole = true,
+): string {
   const all = `all members of ${getDataStoreName(service.spec)}`;
-  const hasStackBackups = services.every(({ spec }) => spec.stack_backup);
-  if (stack !== undefined && hasStackBackups)
+  if (stack !== undefined && isSetWhole)
     return `restore ${all} together with "swarm stack restore ${shellQuote(stack)}"`;
   const names = services.map(({ spec }) => spec.name).sort();
-  return `stop ${all} with "swarm service stop ${names.join(' ')}", and restore each from a backup of the same moment`;
+  return `stop ${all} with "swarm service stop ${names.join(' ')}", and restore each from a backup of the same moment with "swarm volume restore VOLUME"`;
 }

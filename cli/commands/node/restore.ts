@@ -60,8 +60,10 @@ async function restoreNodes(app: App, refs: readonly string[], options: Options)
     );
     codes.push(await followVolumeOperations(app, started, options));
   }
+  // A last good set lacks only data that no set can have, which stays as it is.
   for (const { stack, set } of plan.stacks)
-    if (!codes.includes(exitCodes.interrupted)) codes.push(await restoreStack(app, stack, { ...options, set }));
+    if (!codes.includes(exitCodes.interrupted))
+      codes.push(await restoreStack(app, stack, { ...options, set, allowPartial: true }));
   for (const why of skipped) codes.push(app.fail(swarmError('OPERATION_FAILED', { why })));
   return codes.find((code) => code !== exitCodes.done) ?? exitCodes.done;
 }
