@@ -18,7 +18,7 @@ export type AdvisedCommand =
 /** The tasks that the commands are meant to start: those that mount a volume, or those of some services, by name. */
 export type TrialGoal = { volumeId: string } | { services: string[] };
 
-export interface TrialResult {
+export interface CommandTrial {
   /** The error of the first command that would be refused. */
   refusal?: string;
   /** The services of the goal of which no task would get a node. `reason` names no remedy. */
@@ -28,21 +28,21 @@ export interface TrialResult {
 }
 
 /** Tries the commands in their order. The default goal is the services whose specifications they change. */
-export type CommandTrier = (commands: readonly AdvisedCommand[], goal?: TrialGoal) => TrialResult;
-export type TrialRunner = (...request: Parameters<CommandTrier>) => PausableWork<TrialResult>;
+export type CommandTrier = (commands: readonly AdvisedCommand[], goal?: TrialGoal) => CommandTrial;
+export type TrialRunner = (...request: Parameters<CommandTrier>) => PausableWork<CommandTrial>;
 
 export interface TrialContext {
   /** Only a manager can try commands. Without this function, each counts as a success. */
   tryCommands?: CommandTrier | undefined;
 }
 
-const SUCCESS: TrialResult = { waits: [], losses: [] };
+const SUCCESS: CommandTrial = { waits: [], losses: [] };
 
-export const runTrial = (context: TrialContext, ...request: Parameters<CommandTrier>): TrialResult =>
+export const runTrial = (context: TrialContext, ...request: Parameters<CommandTrier>): CommandTrial =>
   context.tryCommands?.(...request) ?? SUCCESS;
 
 /** Returns why the commands must not be offered, as a clause. */
-export const describeObstacle = ({ refusal, waits: [wait] }: TrialResult): string | undefined =>
+export const describeObstacle = ({ refusal, waits: [wait] }: CommandTrial): string | undefined =>
   refusal ?? (wait && `${wait.service} would still wait: ${wait.reason}`);
 
 export const findObstacle = (context: TrialContext, ...request: Parameters<CommandTrier>): string | undefined =>
@@ -63,7 +63,7 @@ export function* withTrials<Result>(
   run: TrialRunner,
   advise: (tryCommands: CommandTrier) => PausableWork<Result>,
 ): PausableWork<Result> {
-  const results = new Map<string, TrialResult>();
+  const results = new Map<string, CommandTrial>();
   for (let round = 1; ; round++) {
     const untried = new Map<string, Parameters<CommandTrier>>();
     const advice = yield* advise((...request) => {

@@ -9,7 +9,7 @@ import { HOUR, parseTime, type Millis } from '../../lib/clock.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { WayBack } from '../../proto/gen/swarm/v1/WayBack.js';
 import type { Service, ServiceRevision, ServiceSpec, StackRevision } from '../../proto/types.js';
-import { describeObstacle, runTrial, type TrialResult } from '../advice/trials.js';
+import { describeObstacle, runTrial, type CommandTrial } from '../advice/trials.js';
 import { isRevisionHeldAtGate } from '../app-upgrade/state.js';
 import { findRollbackScope } from '../convergence/paused.js';
 import { STACK_LABEL } from '../labels.js';
@@ -79,7 +79,7 @@ export function appendRollbackIfSuspect(
   return offerRollback(advice, rollback, context);
 }
 
-export const tryRollback = ({ stack, service, revision }: WayBack, context: HealthContext): TrialResult =>
+export const tryRollback = ({ stack, service, revision }: WayBack, context: HealthContext): CommandTrial =>
   runTrial(context, [{ kind: 'rollback', stack, service, revision }]);
 
 /** Appends the rollback with what it gives up, or else why it would not help. */
@@ -89,7 +89,7 @@ export function offerRollback(advice: string, rollback: WayBack | null, context:
   return appendRollbackTrial(describeObstacle(trial) ? advice : appendRollbackAdvice(advice, rollback), trial);
 }
 
-export function appendRollbackTrial(advice: string, trial: TrialResult): string {
+export function appendRollbackTrial(advice: string, trial: CommandTrial): string {
   const obstacle = describeObstacle(trial);
   if (obstacle !== undefined) return `${advice}. A rollback would not help: ${obstacle}`;
   return trial.losses.length > 0 ? `${advice}. A rollback asks first: ${trial.losses.join('; ')}` : advice;

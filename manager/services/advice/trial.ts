@@ -7,7 +7,7 @@ import {
   getFirstSentence,
   type AdvisedCommand,
   type TrialGoal,
-  type TrialResult,
+  type CommandTrial,
   type TrialRunner,
 } from '../../../model/advice/trials.js';
 import { getTaskReason, type TaskReason } from '../../../model/reasons.js';
@@ -33,7 +33,7 @@ function* tryCommands(
   { view, now, group }: StoreMoment & { group: GroupMember },
   commands: readonly AdvisedCommand[],
   goal?: TrialGoal,
-): PausableWork<TrialResult> {
+): PausableWork<CommandTrial> {
   const applied = new CommandDraft({ view, now }, group);
   try {
     for (const command of commands) applied.apply(command);
