@@ -225,7 +225,7 @@ test('a removed stack holds its volumes, and joins no network of another stack',
   assert.equal(view.services.size, 0);
 });
 
-test('stack rm --volumes gives up data on a removed node, so that the next deploy does not wait for it', async (t) => {
+test('stack rm --volumes gives up data on a removed node, and says how long its default backups stay', async (t) => {
   const { world, view, succeed } = await start(t);
   const mount = `source=shop_data,target=/data,volume-label=${STACK_LABEL}=shop`;
   await succeed(`service update --mount-add ${mount} shop_web`);
@@ -233,13 +233,19 @@ test('stack rm --volumes gives up data on a removed node, so that the next deplo
   const lost = { name: 'shop_data', node_id: 'removed', has_data: true, generation: 1, services: ['shop_web'] };
   // No node is asked for its volumes while all are down.
   await world.store.update(() => [
-    { action: 'create', kind: 'volume', object: makeVolume({ id: 'lost', ...lost }) },
+    {
+      action: 'create',
+      kind: 'volume',
+      object: makeVolume({ id: 'lost', ...lost, backup_status: { holder_ids: ['n1'] } }),
+    },
     ...Array.from(view.nodes.values(), (node) => ({
       action: 'update' as const,
       kind: 'node' as const,
       object: { ...node, status: { ...node.status, state: 'down' as const } },
     })),
   ]);
-  assert.match((await succeed('stack rm --volumes shop')).out, /^Giving up the data of volume shop_data, whose node/m);
+  const { out, err } = await succeed('stack rm --volumes shop');
+  assert.match(out, /^Giving up the data of volume shop_data, whose node/m);
+  assert.match(err, /backups of shop_data stay on the nodes for 7 days.*swarm stack backups --delete shop/);
   assert.equal(view.volumes.get('lost')?.has_data, false);
 });

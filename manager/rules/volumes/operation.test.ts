@@ -22,6 +22,10 @@ const RECORDS: Record<DataActivity, [VolumeOperationInput, StackOperationInput?]
   'automatic restore': [{ kind: 'restore', automatic: true }],
   adoption: [{ kind: 'restore', progress: { phase: 'adopting' } }],
   'stack backup': [{ ...OF_STACK, kind: 'backup' }, { kind: 'backup' }],
+  'default backup': [
+    { ...OF_STACK, kind: 'backup' },
+    { kind: 'backup', automatic: true, set: { target: '(built-in)' } },
+  ],
   'stack restore': [OF_STACK, { kind: 'restore', phase: 'copying' }],
   'stack adoption': [OF_STACK, { kind: 'restore', phase: 'replacing' }],
   'stack start': [OF_STACK, { kind: 'restore', phase: 'starting' }],
@@ -56,6 +60,13 @@ test('arbiter: in every pair, a refusal advises a cancel only if that works, and
             : ['nothing', 'cancelled', 'VOLUME_BUSY'];
       assert.ok(possible.includes(effectOf(request, activity)), `${request} during ${activity}`);
     }
+});
+
+test('arbiter: only other scheduled work waits for a default backup', () => {
+  assert.deepEqual(
+    DATA_REQUESTS.filter((request) => effectOf(request, 'default backup') === 'VOLUME_BUSY'),
+    ['scheduled backup', 'scheduled test', 'advance of the slot'],
+  );
 });
 
 test('arbiter: no operation begins beside another one', () => {

@@ -7,7 +7,7 @@
 import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { formatRehearsalStackName, findStackBackupPolicy } from '../../../model/stack/backup.js';
-import { isDefaultBackup } from '../../../model/volume/activity.js';
+import { getStackActivity, isDefaultBackup } from '../../../model/volume/activity.js';
 import { stackAllows } from '../../../model/volume/arbiter.js';
 import { isBuiltIn } from '../../../model/volume/built-in.js';
 import { isTrueCopyLost } from '../../../model/volume/fallbacks.js';
@@ -59,7 +59,7 @@ export function decideSchedules(context: ReconcileContext, stack: string): Backu
   const policy = isBuiltIn(effective) && !hasWrittenData(view, stack) ? undefined : effective;
   const record = view.stackBackups.get(stack);
   if (!record) return policy ? { changes: [writeStackRecord(view, getStackRecord(view, stack))] } : {};
-  if (record.operation && isDefaultBackup(record.operation) && !isBuiltIn(policy))
+  if (getStackActivity(record) === 'default backup' && !isBuiltIn(policy))
     return {
       changes: endStackOperation(context, record, { state: 'cancelled', message: 'its stack no longer needs it' }),
     };
