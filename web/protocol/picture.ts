@@ -42,8 +42,6 @@ export interface ServiceSummary {
    * share as other tasks.
    */
   canaryPercent: number | null;
-  /** Whether the service's stack file has a top-level `x-backup`, which backs up the whole stack. */
-  hasStackBackup: boolean;
 }
 
 /** Terminated tasks are omitted, unless they are still the latest task of their slot. */

@@ -10,7 +10,12 @@ import { compareNaturally } from '../../lib/human.js';
 import { computeNextScheduledTime } from '../../model/service/schedule.js';
 import { listStackBackupProblems } from '../../model/stack/backup-health.js';
 import { describeStackOperationProgress, describeStackOperationOutcome } from '../../model/stack/operation-text.js';
-import { getBackupSetRetention, getInheritedMethod, findStackBackupPolicy } from '../../model/stack/backup.js';
+import {
+  getBackupSetRetention,
+  getInheritedMethod,
+  findStackBackupPolicy,
+  resolveStackBackup,
+} from '../../model/stack/backup.js';
 import { listMissingNames, isPartialSet } from '../../model/stack/partial-set.js';
 import { formatRetention } from '../../model/volume/policy.js';
 import { computeStackDailyUpload } from '../../model/volume/uploads.js';
@@ -106,7 +111,7 @@ function toProtectedStack(
       nextAt: isScheduled ? formatOptionalTime(computeNextScheduledTime(policy.schedule, now)) : '',
       keep: formatRetention(getBackupSetRetention(policy)),
       testSchedule: policy.test_schedule,
-      excluded: [...new Set(services.flatMap(({ spec }) => spec.stack_backup?.excluded ?? []))],
+      excluded: [...new Set(services.flatMap(({ spec }) => resolveStackBackup(spec, cluster)?.excluded ?? []))],
     },
     method: getInheritedMethod(policy),
     givenUp: status.given_up,

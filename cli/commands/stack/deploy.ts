@@ -57,7 +57,7 @@ The managers finish a deploy even if this command is killed. With --rollback-on-
 also undo it: when a service fails, when its routes answer clearly worse than before, after
 --timeout, or else after 10 minutes without progress.
 
-Before a pulled image replaces one that writes data, a stack with x-backup is backed up.
+Before a pulled image replaces one that writes data, the stack is backed up.
 If that fails, no service is changed. With --rehearse, the same holds unless the new version
 becomes healthy on a restored copy of that backup.
 

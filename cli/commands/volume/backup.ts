@@ -21,7 +21,7 @@ export const addCommand: AddCommand = (command, app) => {
     .addHelpText(
       'after',
       `
-The target and the method are those of x-backup in the stack file.
+The target and the method are those of x-backup in the stack file, or else those of default backups.
 The task's other volumes are backed up with it if they have the same schedule, or all have the method freeze.
 A backup that is empty, or below a quarter of the last good one, is stored as suspect. The exit code is then 1.`,
     )

@@ -33,7 +33,7 @@ export const addCommand: AddCommand = (command, app) => {
     .argument('[destination]', 'a new path or a folder on this machine, or - for a tar archive on stdout', '.')
     .option('--snapshot <id>', 'The backup, as "swarm volume backups VOLUME" lists it (default: the last good one)')
     .addOption(new Option('--at <time>', 'Take the last backup before this time').conflicts('snapshot'))
-    .option('--target <target>', 'The target that has it (default: that of x-backup)')
+    .option('--target <target>', 'The target that has it (default: that of the volume)')
     .option('--cluster <id>', 'The swarm that has made it (default: this one)')
     .option('-q, --quiet', 'Suppress progress output')
     .addHelpText(

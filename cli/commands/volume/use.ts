@@ -44,7 +44,7 @@ All other copies become stale, and tasks that run on them stop. No data is copie
 run again for another node. It also accepts a volume that you have filled by hand, and ends the wait for nodes after a
 restore of the managers. It asks first if a task may still write to the true copy on a host that cannot be reached.
 
-If the tasks' other volumes have split copies on that node, those are chosen too. A volume with x-backup is backed up
+If the tasks' other volumes have split copies on that node, those are chosen too. A volume with backups is backed up
 as soon as its task runs. Until then, "x-on-loss: restore" does not restore it.
 
 When a node is lost, "swarm status" lists the standby, the backup and the copies, with the age of their data.

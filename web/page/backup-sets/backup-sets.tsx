@@ -1,6 +1,6 @@
 /**
  * The Backup sets view. The view covers all stacks, including stacks that exist only in a backup target and not in this
- * cluster. A `ProtectedStack` is one whose stack file configures backup sets, with the key `x-backup`.
+ * cluster. A `ProtectedStack` is one that gets backup sets, by default or by `x-backup`.
  */
 import { Archive } from 'lucide-preact';
 import type { ProtectedStack } from '../../protocol/backup-sets.js';
@@ -65,8 +65,8 @@ function StackTable({ stacks }: { stacks: readonly ProtectedStack[] }) {
 const NoBackupSets = () => (
   <EmptyState icon={Archive} title="No stack of this cluster makes backup sets">
     <p>
-      Create a target with a recovery key, and put <code class="inline">x-backup</code> at the top of a stack file. To
-      restore the stacks of a lost cluster, create its target here, and list the sets.
+      A stack is backed up once it has written data. To restore the stacks of a lost cluster, create its target here,
+      and list the sets.
     </p>
     <CopyableCommand text="swarm backup-target create --help" />
   </EmptyState>

@@ -42,13 +42,10 @@ export function StackView({ name }: { name: string }) {
   const members = services.list().filter(({ stack }) => stack === name);
   const { revisions = [] } = history.data ?? {};
   const [lastRevision] = revisions;
-  // Whether to request the status of the stack's backup sets (`sets.status`). That includes a stack that has revisions
-  // but no services: it may be in the middle of a restore, which removes all services before it recreates them.
+  const backups = useServerCall('sets.status', { stack: name });
+  // A stack that has revisions but no services may be in the middle of a restore, which recreates them all.
   const hasBackups =
-    members.length > 0
-      ? members.some((service) => service.hasStackBackup)
-      : isLoaded.value && lastRevision !== undefined;
-  const backups = useServerCall('sets.status', hasBackups ? { stack: name } : null);
+    members.length > 0 ? Boolean(backups.data?.stacks.length) : isLoaded.value && lastRevision !== undefined;
   if (members.length === 0 && !lastRevision && !follow) {
     const isLoadingDone =
       isLoaded.value && [history, follows].every(({ data, failure }) => (data ?? failure) !== undefined);

@@ -162,7 +162,8 @@ const NoBackups = () => (
   <Card title="Backups">
     <EmptyState icon={Archive} title="This volume has no backups">
       <p>
-        Create a backup target. Then give the volume <code class="inline">x-backup</code> in its stack file.
+        The volumes of a stack are backed up by default, unless <code class="inline">x-backup: false</code> or the
+        swarm's settings turn that off. Other volumes need a backup target.
       </p>
       <CopyableCommand text="swarm backup-target create --help" />
     </EmptyState>

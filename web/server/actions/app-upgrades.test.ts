@@ -68,3 +68,17 @@ test('app upgrade: the dialog of a failed deploy offers the set, and its "Roll b
   await act(toRollbackAction(offer));
   assert.deepEqual([world.listRunning(), world.data], [['app:1'], '1:rows']);
 });
+
+test('lost node: the button of its problem names the loss, and begins the restores', async (t) => {
+  const world = await UpgradeWorld.open();
+  await world.sets.backUp();
+  await world.cluster.setNode(world.cluster.volume('shop_app').node_id, 'down');
+  const [offer] = world.listTroubles().flatMap(({ node_restore }) => node_restore ?? []);
+  const action = { kind: 'restore-nodes', nodes: offer!.node_ids } as const;
+  const { tab } = await openPage(t, world);
+  const { losses, basis } = await tab.ask('action.plan', action);
+  assert.match(losses.join(), /^shop_app loses .* of writes,.*Make sure that it is off/);
+  await tab.ask('action.run', { action, basis });
+  const { operation, history } = world.cluster.volume('shop_app');
+  assert.equal((operation ?? history.at(-1))?.kind, 'restore');
+});

@@ -14,6 +14,7 @@ import { describeDowntimes } from '../../../model/disruption/format.js';
 import { describeStackOperationProgress } from '../../../model/stack/operation-text.js';
 import { findStackBackupPolicy } from '../../../model/stack/backup.js';
 import { isPartialSet } from '../../../model/stack/partial-set.js';
+import { isBuiltIn } from '../../../model/volume/built-in.js';
 import type { StackOperation } from '../../../proto/types.js';
 import { nameSchema } from '../call-handler.js';
 import { listMirroredStackServices } from '../stacks/services.js';
@@ -38,17 +39,17 @@ export const backupSetActions: ActionHandlers<'back-up-stack' | 'restore-stack' 
         await cluster.getCluster({}, call),
       );
       if (!policy)
-        throw swarmError('STACK_BACKUP_IMPOSSIBLE', { stack, why: 'it is not deployed with a top-level x-backup' });
+        throw swarmError('STACK_BACKUP_IMPOSSIBLE', { stack, why: 'it is not deployed, or its backups are off' });
       const downtimes = await awaitDowntimes(cluster.previewStackBackup({ stack, accept }, call));
       const backupSet = createChange('create', 'backup set of', stack, {
         effects: [
           {
             kind: 'move',
-            text: `stores its volumes, services, secrets, configs, project files and built images in ${policy.target}`,
+            text: `stores its volumes, services, secrets, configs, project files and built images ${isBuiltIn(policy) ? 'on the nodes' : `in ${policy.target}`}`,
           },
           {
             kind: 'replace',
-            text: `${policy.method === 'freeze' ? 'freezes' : 'stops'} the tasks that use its volumes for a short time, except those of PostgreSQL`,
+            text: `${policy.method === 'freeze' ? 'freezes' : 'stops'} the tasks that use its volumes for a short time${isBuiltIn(policy) ? '' : ', except those of PostgreSQL'}`,
           },
         ],
       });

@@ -59,7 +59,6 @@ export function toServiceSummary(service: Service, state: MirrorState): ServiceS
     ports: (endpoint?.ports ?? []).map(formatPortMapping),
     hosts: [...new Set(getServedRoutes(service).map(({ host }) => host))],
     canaryPercent: getCanaryTrafficPercent(service) ?? null,
-    hasStackBackup: spec.stack_backup !== null,
   };
 }
 
