@@ -264,6 +264,18 @@ test('way back: is no longer offered, and nothing is critical, once an app that 
   assert.deepEqual([world.listRunning(), world.service.update_status?.state], [['app:2'], 'completed']);
 });
 
+test('way back: is not needed for the other replicas either, since their update goes on', async () => {
+  const world = await UpgradeWorld.open([createAppSpec('1', THREE)]);
+  const { ends } = world.cluster;
+  let firstId: string | undefined;
+  const isFirst = ({ id, spec }: Task): boolean => spec.container_spec.image === 'app:2' && (firstId ??= id) === id;
+  world.cluster.ends = (task) => ends(task) ?? (isFirst(task) ? 'failed' : undefined);
+  await world.deploy([createAppSpec('2', THREE)]);
+  assert.deepEqual([world.listRunning(), world.service.update_status?.state], [['app:1', 'app:1', 'app:2'], 'paused']);
+  await world.pass(360);
+  assert.deepEqual([world.listRunning(), findOffer(world)], [['app:2', 'app:2', 'app:2'], undefined]);
+});
+
 test('way back: from a partial set names its flag, and the writes that the missing volume gives up', async () => {
   const other = createSidecar('1', { mounts: [SIDECAR] });
   const world = await openWithSidecar();

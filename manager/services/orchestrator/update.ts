@@ -28,6 +28,7 @@ import { isDesiredToRun } from '../../../model/task/state.js';
 import type { Service, ServiceSpec, Task } from '../../../proto/types.js';
 import { needsFirstRunMonitoring } from '../../rules/specs/good-version.js';
 import { getHeadStart } from '../../rules/tasks/head-start.js';
+import { isOlderThanData } from '../../rules/tasks/image-verdict.js';
 import type { ReconcilePlan, TaskSlot } from '../../rules/tasks/plan.js';
 import { computeTrialPeriod } from '../../rules/tasks/track-record.js';
 import {
@@ -96,7 +97,7 @@ export function forgetPreviousSpec(plan: ReconcilePlan, service: Service): boole
 
 /** Takes the next step of the update. Call it only when the slots themselves need no changes. */
 export function reconcileUpdate(plan: ReconcilePlan, service: Service, slots: readonly TaskSlot[]): void {
-  if (isUpdatePaused(service)) return completeAfterRecovery(plan, service, slots);
+  if (isUpdatePaused(service)) return continueAfterRecovery(plan, service, slots);
   const isActive = isUpdating(service);
   if (!isActive && !slots.some((slot) => findOutdatedTask(slot, service, plan.view)))
     return beginMonitoring(plan, service, slots);
@@ -116,9 +117,10 @@ export function reconcileUpdate(plan: ReconcilePlan, service: Service, slots: re
 
 /**
  * Completes a paused update that has no task left to replace, once its tasks have long run without a failure. A program
- * may exit at its first start, as when its database is not ready, and then work.
+ * may exit at its first start, as when its database is not ready, and then work. An app upgrade then also resumes, since
+ * its old tasks can neither return nor start again.
  */
-function completeAfterRecovery(plan: ReconcilePlan, service: Service, slots: readonly TaskSlot[]): void {
+function continueAfterRecovery(plan: ReconcilePlan, service: Service, slots: readonly TaskSlot[]): void {
   const { view, now } = plan;
   const isServing = (task: Task): boolean =>
     isRunningAndReady(task) &&
@@ -126,12 +128,17 @@ function completeAfterRecovery(plan: ReconcilePlan, service: Service, slots: rea
     !task.status.withdrawn &&
     !task.canary &&
     !isTaskOutdated(task, service, view);
+  const isRollback = service.update_status?.state === 'rollback_paused';
   const desired = slots.map(({ tasks }) => tasks.filter(isDesiredToRun));
-  if (desired.length === 0 || !desired.every((tasks) => tasks.length > 0 && tasks.every(isServing))) return;
-  const since = desired.flat().reduce((last, task) => Math.max(last, parseTime(task.running_since)), 0);
+  const { current = [], superseded = [] } = Object.groupBy(desired.flat(), (task) =>
+    !isRollback && isOlderThanData(view, service, task.spec) ? 'superseded' : 'current',
+  );
+  if (current.length === 0 || desired.some((tasks) => tasks.length === 0) || !current.every(isServing)) return;
+  const since = current.reduce((last, task) => Math.max(last, parseTime(task.running_since)), 0);
   const until = computeWaitEnd(since, Math.max(FAILURE_FREE_MS, getUpdateRules(service).monitor), now);
   if (until > now) return plan.scheduleWakeup(until);
-  const isRollback = service.update_status?.state === 'rollback_paused';
+  if (superseded.length > 0)
+    return setUpdateStatus(plan, service, { state: 'updating', started_at: formatRfc3339(now), ...IN_PROGRESS });
   setUpdateStatus(plan, service, {
     state: isRollback ? 'rollback_completed' : 'completed',
     completed_at: formatRfc3339(now),
