@@ -42,6 +42,15 @@ test('history excuses: an automatic update excuses an outage for a minute after 
   assert.deepEqual(judge({ runs: listRuns('1') }, failBetween(101, 105)), UNANNOUNCED);
 });
 
+test('history excuses: another path of a folder may raise a question only while its host is silent', () => {
+  const question =
+    'Error: its new folder /srv/current/a at /a starts empty. The data stays in the folder /srv/data/a on h2. To go on, run swarm with --accept-empty-data';
+  const commands = [command(100, 'stack deploy shop', question, { outcome: 'failed' })];
+  assert.deepEqual(judge({ commands, faults: [fault('stall-daemon', 60, 71, 'h2')] }), []);
+  assert.deepEqual(judge({ commands, faults: [fault('stall-daemon', 60, 69, 'h2')] }), ['needless question']);
+  assert.deepEqual(judge({ commands, faults: [fault('stall-daemon', 60, 110, 'h1')] }), ['needless question']);
+});
+
 test('history excuses: a fault excuses an outage for a minute after its end', () => {
   const faults = [fault('stall-daemon', 100, 102, 'h2')];
   assertDeadline({ faults }, 101, 162);

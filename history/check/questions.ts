@@ -1,6 +1,6 @@
 /** The questions about losses of data: what a flag has answered, and whether the swarm had a reason to ask. */
 import { getOutput, type CommandRecord, type History } from '../history.js';
-import { formatCommand, isRefused } from './facts.js';
+import { AFTERMATH, formatCommand, isRefused, listSeparations, overlaps } from './facts.js';
 import type { Violation } from './violation.js';
 
 const EMPTY_DATA_FLAG = '--accept-empty-data';
@@ -42,8 +42,16 @@ export function readAcceptedOffer({ commands }: History, command: CommandRecord)
 export const readAcceptedEmptyData = (history: History, command: CommandRecord): string =>
   isRefused(command) ? '' : readAnsweredQuestion(history, command, EMPTY_DATA_FLAG);
 
+/** Only its host knows that a new path is a symbolic link to the old folder. */
+function concernsSilentHost(history: History, command: CommandRecord): boolean {
+  const [, host = ''] = /its new folder .* The data stays in the folder \S+ on (\w+)\./.exec(readText(command)) ?? [];
+  const lately = { start: command.start - AFTERMATH, end: command.end };
+  return host !== '' && listSeparations(history, host).some((separation) => overlaps(separation, lately));
+}
+
 /** Nothing can start empty while the file has the storage of its first deploy, and no data has gone. */
-export function checkQuestions({ commands, edits, faults }: History): Violation[] {
+export function checkQuestions(history: History): Violation[] {
+  const { commands, edits, faults } = history;
   const mayDeleteData = (command: CommandRecord): boolean =>
     /^(volume (rm|use)|node rm|stack rm .*--volumes|leave|init|manager restore)/.test(formatCommand(command));
   const firstReason = Math.min(
@@ -53,6 +61,7 @@ export function checkQuestions({ commands, edits, faults }: History): Violation[
   );
   return commands
     .filter((command) => command.start < firstReason && asksForFlag(command, EMPTY_DATA_FLAG))
+    .filter((command) => !concernsSilentHost(history, command))
     .map((command) => ({
       rule: 'needless question',
       at: command.end,
