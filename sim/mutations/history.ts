@@ -69,7 +69,7 @@ export const historyMutations: readonly HistoryMutation[] = [
       hasDatabase(plan, 'volume') &&
       plan.project.backup === 'stack' &&
       !plan.project.freezes,
-    seed: 1253,
+    seed: 678,
   },
   {
     title: 'takes a reader for a second server',
@@ -90,7 +90,7 @@ export const historyMutations: readonly HistoryMutation[] = [
     rule: 'lost numbers',
     only: ['stack deploy', 'leave'],
     isPromising: (plan) => hasStorage(plan, 'existing project folder') && plan.topology.managers === 1,
-    seed: 1753,
+    seed: 2301,
   },
   {
     title: 'rolls back across a renamed volume without asking',
@@ -210,6 +210,6 @@ export const historyMutations: readonly HistoryMutation[] = [
     rule: 'false suspicion',
     only: ['volume backup'],
     isPromising: (plan) => hasNotesBackups(plan) && plan.project.services.some(({ compactsLog }) => compactsLog),
-    seed: 272,
+    seed: 319,
   },
 ];
