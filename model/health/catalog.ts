@@ -6,8 +6,8 @@
  */
 import { formatSpan } from '../../lib/format.js';
 import { limits } from '../../lib/limits.js';
-import type { Incident } from '../../proto/types.js';
 import { NEARLY_FULL_RATIO } from '../usage/disks.js';
+import type { DescribedRule } from './described-rule.js';
 import { formatPercent } from './nodes.js';
 import { MOST_FAIL_RATE } from './requests.js';
 import { SOME_FAIL_RATE } from './stop-errors.js';
@@ -105,16 +105,6 @@ const DESCRIPTIONS: Record<(typeof HEALTH_RULES)[RuleGroup][number]['code'], str
   network_overlap: 'the subnet of a network overlaps with a route of a node',
   network_full: `more than ${formatPercent(NEARLY_FULL_RATIO)} of the addresses of a network are in use`,
 };
-
-export interface DescribedRule {
-  code: string;
-  group: RuleGroup;
-  severity: Incident['severity'];
-  /** The condition that the rule detects. */
-  text: string;
-  /** How long the condition must last before an alert, such as "30 seconds". */
-  waits: string;
-}
 
 /** `delay` is the cluster's base delay for alerts. Each rule's `waits` is a multiple of it. */
 export const describeRules = ({ delay }: AlertTimes): DescribedRule[] =>

@@ -2,7 +2,7 @@
  * The web UI's data about alert rules and alert channels (the URLs that alerts are sent to). Current problems and
  * silences (periods in which alerts are muted) are part of the cluster summary in picture.ts.
  */
-import type { DescribedRule } from '../../model/health/catalog.js';
+import type { DescribedRule } from '../../model/health/described-rule.js';
 import type { AlertChannelSpec } from '../../proto/gen/swarm/v1/AlertChannelSpec.js';
 import type { CallSignature, EmptyRequest } from './messages.js';
 

@@ -2,7 +2,7 @@
  * The card that lists the built-in alert rules, and how long a problem must last before each rule sends an alert
  * (`waits`). `calm` is how long a problem must be gone before its alert is resolved.
  */
-import type { DescribedRule } from '../../../model/health/catalog.js';
+import type { DescribedRule } from '../../../model/health/described-rule.js';
 import { useServerCall } from '../link/calls.js';
 import { Card } from '../ui/layout.js';
 import { WithResponse } from '../ui/states.js';
