@@ -4,6 +4,7 @@
  * written again with the least work. The format is in restic's design document, under "Keys, Encryption and MAC".
  */
 import { createCipheriv, createHash, scrypt } from 'node:crypto';
+import { poly1305 } from '@noble/ciphers/_poly1305.js';
 import type { HolderClient } from './link.js';
 
 interface KeyFile {
@@ -58,16 +59,8 @@ const deriveKey = (password: string, { N, r, p, salt }: KeyFile): Promise<Buffer
 const applyCipher = (key: Buffer, nonce: Buffer, text: Buffer): Buffer =>
   createCipheriv('aes-256-ctr', key.subarray(0, CIPHER_KEY_BYTES), nonce).update(text);
 
-/** Poly1305-AES. Node.js offers Poly1305 only together with ChaCha20. */
+/** Poly1305-AES, whose one-time pad is the encrypted nonce. Node.js 26.0 offers Poly1305 only together with ChaCha20. */
 function computeMac(key: Buffer, nonce: Buffer, message: Buffer): Buffer {
-  const toNumber = (bytes: Buffer): bigint => BigInt(`0x${Buffer.from(bytes).reverse().toString('hex')}`);
-  const padKey = key.subarray(CIPHER_KEY_BYTES, -BLOCK_BYTES);
-  const r = toNumber(key.subarray(-BLOCK_BYTES)) & 0x0ffffffc0ffffffc0ffffffc0fffffffn;
-  let sum = 0n;
-  for (let at = 0; at < message.length; at += BLOCK_BYTES) {
-    const block = toNumber(Buffer.concat([message.subarray(at, at + BLOCK_BYTES), Buffer.of(1)]));
-    sum = ((sum + block) * r) % (2n ** 130n - 5n);
-  }
-  const pad = toNumber(createCipheriv('aes-128-ecb', padKey, null).update(nonce));
-  return Buffer.from(((sum + pad) % 2n ** 128n).toString(16).padStart(2 * BLOCK_BYTES, '0'), 'hex').reverse();
+  const pad = createCipheriv('aes-128-ecb', key.subarray(CIPHER_KEY_BYTES, -BLOCK_BYTES), null).update(nonce);
+  return Buffer.from(poly1305(message, Buffer.concat([key.subarray(-BLOCK_BYTES), pad])));
 }
