@@ -24,6 +24,7 @@ const FOR_DIAGNOSIS = new Set(['check', 'events', 'info', 'report', 'status', 't
 const TOPICS = {
   settings: /^swarm service (create|update)$/,
   variables: /^swarm stack env /,
+  branches: /^swarm stack (follow|deploy-commit)$/,
   backups: /^swarm stack (backups?|cancel|restore)\b/,
 };
 
