@@ -18,7 +18,7 @@ import {
   REJECTION_MESSAGES,
   TRIAL_COMMAND,
   type EssentialPartName,
-  type TrialResult,
+  type NetworkTrialResult,
 } from './network/trial.js';
 
 const ESSENTIAL_CHECKS: Record<EssentialPartName, { subject: string; what: string }> = {
@@ -59,7 +59,7 @@ export async function checkNetworks(view: HostView): Promise<HostCheckFinding[]>
 function toEssentialFinding(
   { packaging }: HostView,
   part: EssentialPartName,
-  { verdict, detail }: TrialResult,
+  { verdict, detail }: NetworkTrialResult,
 ): HostCheckFinding {
   const { subject, what } = ESSENTIAL_CHECKS[part];
   if (verdict === 'works') return { subject, level: 'good', found: `the kernel accepts ${what}` };
@@ -80,7 +80,7 @@ function toOptionalFindings(
   { packaging }: HostView,
   part: OptionalPartName,
   subject: string,
-  { verdict, detail }: TrialResult,
+  { verdict, detail }: NetworkTrialResult,
 ): HostCheckFinding[] {
   if (verdict === 'works') return [];
   if (verdict === 'untried') return [{ subject, level: 'unknown', found: `cannot try it: ${detail}` }];

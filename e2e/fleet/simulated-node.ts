@@ -112,6 +112,7 @@ export class SimulatedNode {
   #handlers(): SessionHandlers {
     return {
       onLogRules: () => undefined,
+      onRemoved: () => undefined,
       onAssignments: (assignments, reply) => {
         if (this.servedBy === undefined) this.sessionsBegun++;
         this.servedBy = this.#listedBy;

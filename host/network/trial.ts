@@ -102,7 +102,7 @@ export function buildTrialScript(parts: readonly TrialPart[]): string {
  * `refused` means that the kernel or a tool has rejected the part. `untried` means that the trial could not run, which
  * says nothing about the host's networks. `no program` means that a program which the part needs is missing.
  */
-export interface TrialResult {
+export interface NetworkTrialResult {
   verdict: 'works' | 'refused' | 'no program' | 'untried';
   /** The error, in one line. */
   detail: string;
@@ -113,7 +113,7 @@ export const isPermissionError = (output: string): boolean => /not permitted|per
 const NOT_EXECUTABLE_CODES = ['126', '127'];
 
 /** `output` is everything that TRIAL_COMMAND has printed. */
-export function parseTrialResult(output: string, part: TrialPart): TrialResult {
+export function parseTrialResult(output: string, part: TrialPart): NetworkTrialResult {
   const ends = output.matchAll(/([^]*?)@end (\w+) (\d+)\n/g);
   const [, partOutput = output, , code] = [...ends].find((end) => end[2] === part) ?? [];
   if (code === '0') return { verdict: 'works', detail: '' };

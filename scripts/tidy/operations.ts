@@ -24,6 +24,8 @@ const READERS = {
     'manager/data/backups/restore-test.ts',
     'manager/data/backups/set-',
     'manager/data/backups/loss.ts',
+    'manager/data/backups/host-folders.ts',
+    'manager/data/backups/upgrade-pause.ts',
     'manager/data/backups/test-schedule.ts',
     'manager/data/standby/status-notes.ts',
     'manager/data/standby/record.ts',

@@ -1,130 +1,22 @@
 /** From a real folder and what the cluster answers to the mounts of specifications. */
 import assert from 'node:assert/strict';
 import * as fs from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
-import test, { type TestContext } from 'node:test';
-import { createProjectReader } from '../../cli/project/reader.js';
-import { decodeText } from '../../lib/decode-text.js';
-import { swarmError } from '../../lib/errors.js';
+import { join } from 'node:path';
+import test from 'node:test';
 import { limits } from '../../lib/limits.js';
 import { FEATURE_LEVEL } from '../../lib/version.js';
-import { parseManifest } from '../../model/project/manifest.js';
 import { decideSharedVolumes } from '../../model/volume/default-sharing.js';
-import type { FilesetRef } from '../../proto/gen/swarm/v1/FilesetRef.js';
 import type { ProjectVolume } from '../../proto/gen/swarm/v1/ProjectVolume.js';
-import { makeCluster, makeNode, makeService, makeServiceSpec } from '../../proto/objects.js';
-import type { ServiceSpec } from '../../proto/types.js';
-import { describeHostMounts } from '../plan/project-files.js';
+import { makeCluster } from '../../proto/objects.js';
 import { loadFiles, refusal } from '../testing/files.js';
-import { resolveProjectFiles } from './resolve.js';
+import { createProjectRig } from '../testing/project-rig.js';
 
 const SQLITE = 'SQLite format 3\0and its pages';
-
-/** A laptop with a project, and a cluster of h1 and h2 that remembers what was deployed. */
-function rig(t: TestContext, files: Record<string, string | Buffer> = {}) {
-  const home = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), 'swarm-project-')));
-  t.after(() => fs.rmSync(home, { recursive: true }));
-  const folder = join(home, 'shop');
-  const write = (more: typeof files): void => {
-    for (const [path, content] of Object.entries(more)) {
-      fs.mkdirSync(path.endsWith('/') ? join(folder, path) : dirname(join(folder, path)), { recursive: true });
-      if (!path.endsWith('/')) fs.writeFileSync(join(folder, path), content);
-    }
-  };
-  write({ './': '', ...files });
-  const state = {
-    specs: [] as ServiceSpec[],
-    onH1: [] as string[],
-    isH1Down: false,
-    isDeployRole: false,
-    volumes: [] as ProjectVolume[],
-    /** Those that the store does not know. */
-    unrecorded: [] as ProjectVolume[],
-    revisions: [] as object[],
-  };
-  const manifests = new Map<string, string>();
-  const cluster = {
-    listServices: () => ({ services: state.specs.map((spec) => ({ service: makeService({ spec }) })) }),
-    listVolumes: () => ({ volumes: state.volumes.filter(({ has_data }) => has_data) }),
-    listNodes: () => ({ nodes: ['h1', 'h2'].map((id) => makeNode({ id, description: { hostname: id } })) }),
-    findProjectVolumes: ({ names }: { names: string[] }) => ({
-      wanted: [],
-      written_volumes: [],
-      volumes: [...state.volumes, ...state.unrecorded].filter(({ name }) => names.includes(name)),
-    }),
-    getCluster: () => makeCluster({ feature_level: FEATURE_LEVEL }),
-    listStackRevisions: () => ({ revisions: state.revisions }),
-    measureHostFolder: ({ path }: { path: string }) => ({
-      node_id: 'h1',
-      is_file: fs.statSync(path).isFile(),
-      bytes: 1,
-      free_bytes: 1e9,
-    }),
-    previewFileset: ({ fileset }: { fileset: FilesetRef }) => ({ manifest: manifests.get(fileset.digest) ?? '' }),
-    findHostPaths: ({ paths }: { paths: string[] }) => {
-      if (state.isDeployRole)
-        throw swarmError('ACCESS_REFUSED', { what: 'it', needed: 'admin', name: 'ci', role: 'deploy' });
-      const holders = (path: string) => (state.onH1.includes(path) && !state.isH1Down ? ['h1'] : []);
-      return {
-        paths: paths.map((path) => ({ path, node_ids: holders(path) })),
-        unanswered_node_ids: state.isH1Down ? ['h1'] : [],
-      };
-    },
-  };
-  /** `services`: their keys besides the image, in flow style. */
-  async function deploy(services: Record<string, string>, top = '', isRemote = true, flags = {}) {
-    const text = `services:\n${Object.entries(services)
-      .map(([key, keys]) => `  ${key}: {image: b, ${keys}}\n`)
-      .join('')}${top}`;
-    const { project } = loadFiles({ 'a.yml': text }, { workingDir: folder, isRemote, env: { PWD: folder } });
-    const reader = createProjectReader(
-      { readFile: (path) => (decodeText(fs.readFileSync(path)) as { text: string }).text },
-      folder,
-    );
-    const resolved = await resolveProjectFiles({ cluster, call: {} } as never, {
-      stack: 'shop',
-      project,
-      reader,
-      isRemote,
-      ...flags,
-    });
-    for (const { digest, manifest } of resolved.filesets) manifests.set(digest, manifest);
-    const before = state.specs;
-    state.specs = resolved.convert(project).services.map(makeServiceSpec);
-    return {
-      restarts: JSON.stringify(before) !== JSON.stringify(state.specs),
-      staying: state.specs.flatMap((spec, i) => describeHostMounts(spec, before[i], resolved.onHosts)),
-      warnings: resolved.warnings.join('\n'),
-      mounts: state.specs.flatMap(mountLines).map((line) => line.replace(folder, '$PWD')),
-      sent: resolved.filesets.flatMap(({ manifest }) => [...parseManifest(manifest).keys()].filter(Boolean)),
-    };
-  }
-  return { home, folder, write, state, deploy };
-}
-
-function mountLines({ name, task_template: { container_spec: spec } }: ServiceSpec): string[] {
-  const copies = spec.project_mounts.filter(({ target }) => target).map(({ target, path }) => `${target} copy ${path}`);
-  const mounts = spec.mounts.map(({ type, source, target, read_only, volume_options }) => {
-    const { is_data, is_bound } = spec.project_mounts.find(({ volume }) => volume === source) ?? {};
-    const words = [
-      target,
-      type,
-      source,
-      volume_options?.subpath,
-      read_only && 'ro',
-      is_data && 'data',
-      is_bound && 'bound',
-    ];
-    return words.filter(Boolean).join(' ');
-  });
-  return [...copies, ...mounts].map((line) => `${name.replace('shop_', '')} ${line}`);
-}
 
 const withData = (name: string, is_seeded = false): ProjectVolume => ({ name, has_data: true, is_seeded });
 
 test('project files: a folder with defaults binds its task at once if a node has written to it before', async (t) => {
-  const { deploy, state } = rig(t, { 'conf/a': '1' });
+  const { deploy, state } = createProjectRig(t, { 'conf/a': '1' });
   state.volumes = [withData('shop_project.conf', true)];
   const services = { web: 'volumes: [./conf:/c]' };
   assert.deepEqual((await deploy(services)).mounts, ['web /c volume shop_project.conf bound']);
@@ -132,7 +24,7 @@ test('project files: a folder with defaults binds its task at once if a node has
 });
 
 test('project files: a read-only path is copied, a writable one is a volume, and an absolute one is on the node', async (t) => {
-  const { deploy } = rig(t, {
+  const { deploy } = createProjectRig(t, {
     'html/a': '1',
     'nginx.conf': '1',
     'conf/b': '1',
@@ -155,7 +47,7 @@ test('project files: a read-only path is copied, a writable one is a volume, and
 });
 
 test('project files: an edit or a mode restarts, and another time or .git does not', async (t) => {
-  const { deploy, write, folder } = rig(t, { 'html/a': '1' });
+  const { deploy, write, folder } = createProjectRig(t, { 'html/a': '1' });
   const restarts = async () => (await deploy({ web: 'volumes: [.:/app:ro]' })).restarts;
   await restarts();
   write({ 'html/a': '1', '.git/HEAD': 'x', 'html/.DS_Store': 'x' });
@@ -167,7 +59,7 @@ test('project files: an edit or a mode restarts, and another time or .git does n
 });
 
 test('project files: services see each other in nested folders, and a volume stays when its parent is mounted later', async (t) => {
-  const { deploy, state } = rig(t, { 'app/code': '1', 'app/uploads/dev.jpg': '1' });
+  const { deploy, state } = createProjectRig(t, { 'app/code': '1', 'app/uploads/dev.jpg': '1' });
   const nested = await deploy({
     app: 'volumes: [./app:/app]',
     web: 'volumes: [./app/uploads:/files:ro]',
@@ -190,7 +82,7 @@ test('project files: services see each other in nested folders, and a volume sta
 });
 
 test("project files: a laptop's data never goes into a data folder, and restarts nothing", async (t) => {
-  const { deploy, write, state } = rig(t);
+  const { deploy, write, state } = createProjectRig(t);
   const stack = { db: 'volumes: [./data:/data]' };
   await deploy(stack);
   state.volumes = [withData('shop_project.data')];
@@ -205,7 +97,7 @@ test("project files: a laptop's data never goes into a data folder, and restarts
 });
 
 test('project files: a folder that no task has written to gets the first files of the project', async (t) => {
-  const { deploy, write } = rig(t, { 'plugins/': '' });
+  const { deploy, write } = createProjectRig(t, { 'plugins/': '' });
   await deploy({ app: 'volumes: [./plugins:/plugins]' });
   write({ 'plugins/first.js': '1' });
   const { sent, mounts } = await deploy({ app: 'volumes: [./plugins:/plugins]' });
@@ -213,7 +105,7 @@ test('project files: a folder that no task has written to gets the first files o
 });
 
 test('project files: a database is never sent into a volume, and the plan says how to bring it', async (t) => {
-  const { deploy, write } = rig(t, {
+  const { deploy, write } = createProjectRig(t, {
     'pg/PG_VERSION': '16',
     'pg/base/1': 'x',
     'git/app.ini': '1',
@@ -239,14 +131,14 @@ test('project files: a database is never sent into a volume, and the plan says h
 });
 
 test('project files: read-only folders that do not exist get one warning, once', async (t) => {
-  const { deploy } = rig(t);
+  const { deploy } = createProjectRig(t);
   const stack = { web: 'volumes: [./mibs:/mibs:ro, ./modules:/modules:ro]' };
   assert.equal((await deploy(stack)).warnings, './mibs, ./modules do not exist, so tasks get empty folders');
   assert.equal((await deploy(stack)).warnings, '');
 });
 
 test('project files: a checkout that lacks a folder keeps the files of the last deploy', async (t) => {
-  const { deploy, folder } = rig(t, { 'certs/key': '1', 'conf/a': '1' });
+  const { deploy, folder } = createProjectRig(t, { 'certs/key': '1', 'conf/a': '1' });
   const stack = { web: 'volumes: [./certs:/certs:ro, ./conf:/conf]' };
   await deploy(stack);
   for (const name of ['certs', 'conf']) fs.rmSync(join(folder, name), { recursive: true });
@@ -256,7 +148,7 @@ test('project files: a checkout that lacks a folder keeps the files of the last 
 });
 
 test('project files: a path that a node has stays its path, also while it is down and from another checkout', async (t) => {
-  const { deploy, state, folder } = rig(t, { 'data/a': '1' });
+  const { deploy, state, folder } = createProjectRig(t, { 'data/a': '1' });
   const stack = { db: 'volumes: [./data:/data]' };
   state.onH1 = [join(folder, 'data')];
   assert.deepEqual(await deploy(stack, '', false), {
@@ -270,7 +162,7 @@ test('project files: a path that a node has stays its path, also while it is dow
   state.isH1Down = true;
   assert.equal((await deploy(stack)).restarts, false);
 
-  const laptop = rig(t, { 'data/a': 'development' });
+  const laptop = createProjectRig(t, { 'data/a': 'development' });
   Object.assign(laptop.state, state, { isH1Down: false });
   const { restarts, warnings } = await laptop.deploy(stack);
   assert.equal(restarts, false);
@@ -278,7 +170,7 @@ test('project files: a path that a node has stays its path, also while it is dow
 });
 
 test('project files: a path that was sent stays sent when a node gets it', async (t) => {
-  const { deploy, state, folder } = rig(t, { 'html/a': '1' });
+  const { deploy, state, folder } = createProjectRig(t, { 'html/a': '1' });
   const stack = { web: 'volumes: [./html:/html:ro, ./data:/data]' };
   await deploy(stack);
   state.onH1 = [join(folder, 'html'), join(folder, 'data')];
@@ -286,7 +178,7 @@ test('project files: a path that was sent stays sent when a node gets it', async
 });
 
 test('project files: a reader that cannot run on the node with the path gets a copy, as does the role deploy', async (t) => {
-  const { deploy, state, folder } = rig(t, { 'html/a': '1' });
+  const { deploy, state, folder } = createProjectRig(t, { 'html/a': '1' });
   state.onH1 = [join(folder, 'html')];
   const kindWith = async (keys: string, isRemote = false) => {
     state.specs = [];
@@ -304,7 +196,7 @@ test('project files: a reader that cannot run on the node with the path gets a c
 });
 
 test('project files: x-folder gives a folder the keys of volumes, and waits for the data of a host', async (t) => {
-  const { deploy, state, folder } = rig(t, { 'data/a': '1' });
+  const { deploy, state, folder } = createProjectRig(t, { 'data/a': '1' });
   const stack = { db: 'volumes: [./data:/data]' };
   const top = 'volumes: {data: {x-folder: ./data, x-backup: {to: s3, method: stop}}}';
   state.onH1 = [join(folder, 'data')];
@@ -321,7 +213,7 @@ test('project files: x-folder gives a folder the keys of volumes, and waits for 
 });
 
 test('project files: an x-folder above the mounts, or of a file, waits for the data of a host too', async (t) => {
-  const { deploy, state, folder } = rig(t, { 'state/db/a': '1', 'acme.json': '1' });
+  const { deploy, state, folder } = createProjectRig(t, { 'state/db/a': '1', 'acme.json': '1' });
   const stack = { db: 'volumes: [./state/db:/db, ./acme.json:/acme.json]' };
   state.onH1 = [join(folder, 'state/db'), join(folder, 'acme.json')];
   await deploy(stack);
@@ -333,7 +225,7 @@ const CONVERT = { convertFolders: true };
 
 test('project files: a conversion sends settings and what is --editable, and later deploys keep its layout', async (t) => {
   const files = { 'conf/site': '1', 'src/a.php': '1', 'up/b.php': '1', 'acme.json': '1', '../disk/row': '1' };
-  const { deploy, state, folder } = rig(t, files);
+  const { deploy, state, folder } = createProjectRig(t, files);
   fs.symlinkSync('../disk', join(folder, 'db'));
   const paths = ['conf', 'src', 'up', 'acme.json', 'db'];
   state.onH1 = paths.map((path) => join(folder, path));
@@ -350,7 +242,7 @@ test('project files: a conversion sends settings and what is --editable, and lat
 const SPREAD = 'placement: {max_replicas_per_node: 1}';
 
 test('project files: a conversion says which paths stay on their host, and keeps nested ones together', async (t) => {
-  const { deploy, state, folder } = rig(t, { 'media/new/a': '1', 'up/a': '1', '.swarmignore': 'media' });
+  const { deploy, state, folder } = createProjectRig(t, { 'media/new/a': '1', 'up/a': '1', '.swarmignore': 'media' });
   state.onH1 = ['media', 'media/new', 'up'].map((path) => join(folder, path));
   const stack = {
     a: 'volumes: [./media:/m:ro, ./media/new:/n]',
@@ -365,7 +257,7 @@ test('project files: a conversion says which paths stay on their host, and keeps
 });
 
 test('project files: a conversion needs no x-shared for replicas that will share their data by default', async (t) => {
-  const { deploy, state, folder } = rig(t, { 'up/a': '1' });
+  const { deploy, state, folder } = createProjectRig(t, { 'up/a': '1' });
   state.onH1 = [join(folder, 'up')];
   const stack = { b: 'volumes: [./up:/u], deploy: {replicas: 2}' };
   await deploy(stack, '', false);
@@ -379,7 +271,7 @@ test('project files: a conversion needs no x-shared for replicas that will share
 });
 
 test('project files: a conversion counts `scale` as replicas', async (t) => {
-  const { deploy, state, folder } = rig(t, { 'up/a': '1' });
+  const { deploy, state, folder } = createProjectRig(t, { 'up/a': '1' });
   state.onH1 = [join(folder, 'up')];
   const stack = { b: `volumes: [./up:/u], scale: 2, deploy: {${SPREAD}}` };
   await deploy(stack, '', false);
@@ -387,7 +279,7 @@ test('project files: a conversion counts `scale` as replicas', async (t) => {
 });
 
 test('project files: a conversion replaces only what a failed one has left, and no deploy starts on that', async (t) => {
-  const { deploy, state, folder } = rig(t, { 'data/a': '1' });
+  const { deploy, state, folder } = createProjectRig(t, { 'data/a': '1' });
   const stack = { db: 'volumes: [./data:/data]' };
   state.onH1 = [join(folder, 'data')];
   state.unrecorded = [withData('shop_project.data')];
@@ -398,7 +290,7 @@ test('project files: a conversion replaces only what a failed one has left, and 
 });
 
 test('project files: an x-folder within a volume does not hide its data', async (t) => {
-  const { deploy, state } = rig(t);
+  const { deploy, state } = createProjectRig(t);
   const [stack, top] = [{ app: 'volumes: [./data:/data]' }, 'volumes: {db: {x-folder: ./data/db}}'];
   await deploy(stack);
   state.volumes = [withData('shop_project.data')];
@@ -408,7 +300,7 @@ test('project files: an x-folder within a volume does not hide its data', async 
 });
 
 test('project files: the plan names the data that the volume of an x-folder does not hold', async (t) => {
-  const { deploy, state, folder } = rig(t);
+  const { deploy, state, folder } = createProjectRig(t);
   const stack = { app: 'volumes: [./state/db:/db, ./media:/media]' };
   state.onH1 = [join(folder, 'media')];
   await deploy(stack, '', false);
@@ -432,7 +324,7 @@ test('project files: an x-folder that nothing mounts, or that two volumes name, 
 });
 
 test('project files: links are sent as links, and a mounted one must stay in the project', async (t) => {
-  const { deploy, folder, home } = rig(t, { 'real/a': '1', '../private/key': 'secret' });
+  const { deploy, folder, home } = createProjectRig(t, { 'real/a': '1', '../private/key': 'secret' });
   fs.symlinkSync('../../private', join(folder, 'real/out'));
   fs.symlinkSync('real', join(folder, 'current'));
   fs.symlinkSync(join(home, 'private'), join(folder, 'leaving'));
@@ -442,7 +334,7 @@ test('project files: links are sent as links, and a mounted one must stay in the
 });
 
 test('project files: past the limit the plan refuses, and .swarmignore helps, however it was saved', async (t) => {
-  const { deploy, write, folder } = rig(t, { 'site/a': '1', 'site/Video.mp4': '' });
+  const { deploy, write, folder } = createProjectRig(t, { 'site/a': '1', 'site/Video.mp4': '' });
   fs.truncateSync(join(folder, 'site/Video.mp4'), limits.fileset_bytes_max);
   const stack = { web: 'volumes: [./site:/site:ro]' };
   await assert.rejects(deploy(stack), /\.\/site has more than 100 ?MiB.*\.swarmignore/);
@@ -454,7 +346,7 @@ test('project files: past the limit the plan refuses, and .swarmignore helps, ho
 });
 
 test('project files: a top-level x-backup finds the folder of PostgreSQL, and x-folder can opt out', async (t) => {
-  const { deploy, state } = rig(t, {});
+  const { deploy, state } = createProjectRig(t, {});
   const db = '  db: {image: "postgres:17", volumes: [./pgdata:/var/lib/postgresql/data, ./cache:/cache]}';
   await deploy({}, `${db}\nx-backup: {to: s3}\nvolumes: {cache: {x-folder: ./cache, x-backup: false}}`);
   const { volumes = [], stack_backup } = state.specs[0] ?? {};
@@ -471,7 +363,7 @@ test('project files: what is ignored, or missing from an empty folder, deletes n
     [...lacking, 'w/a', 'w/big', 'w/deep/b', 'w/up/.gitkeep'].map((path) => [path, '1']),
   );
   const rules = { '../.git/': '', '../.gitignore': '\uFEFF*.key\r\n/shop/w/build/\r\n', 'w/deep/.gitignore': 'local' };
-  const { deploy, write, folder } = rig(t, { ...files, ...rules });
+  const { deploy, write, folder } = createProjectRig(t, { ...files, ...rules });
   const app = { app: 'volumes: [./w:/w]' };
   assert.match(
     (await deploy(app)).warnings,
@@ -493,7 +385,7 @@ test('project files: what is ignored, or missing from an empty folder, deletes n
 });
 
 test('project files: a read-only folder keeps a key that a clone lacks, but no old build and nothing left out', async (t) => {
-  const { deploy, write, folder } = rig(t, {
+  const { deploy, write, folder } = createProjectRig(t, {
     '.gitignore': '*.key\ndist/',
     'r/tls/defaults.env': '1',
     'r/tls/a.key': '1',
