@@ -65,7 +65,7 @@ export function findLeftData(comparison: StackComparison, change: ServiceChange)
   const atMounts = mounts.writable.flatMap((mount) => {
     if (mounts.isMarkedAsCache(mount) && !change.dropped.some(({ database }) => database !== '')) return [];
     const replacement = isContinued(mount)
-      ? undefined
+      ? findReturnToCopy(change, mount)
       : (findReturn(comparison, change, mount) ?? findNewDirectory(comparison, change, mount));
     return replacement ?? findCoveredFolder(comparison.view, change, mount) ?? [];
   });
@@ -75,6 +75,17 @@ export function findLeftData(comparison: StackComparison, change: ServiceChange)
       !isExplained(left) && all.findIndex((other) => isSameLocation(other.left, left)) === index,
   );
   return [...atMounts, ...others];
+}
+
+/** A folder is copied into its volume only once, so that lacks what the service has written after a return to the folder. */
+function findReturnToCopy({ mounts, uses, before }: ServiceChange, mount: TrackedMount): LeftData | undefined {
+  const older = uses.find((use) => isSameLocation(use, mount) && use.bound_epoch > 0 && !use.is_bound);
+  if (!older) return undefined;
+  const left = before.find(
+    (use) =>
+      mounts.isOriginal(mount, use) && (use.change_epoch > older.bound_epoch || (isOpen(use) && mounts.holdsData(use))),
+  );
+  return left && { kind: 'older', spec: mounts.spec, mount, older, left };
 }
 
 /** Finds what the service has written elsewhere since it last had the mount's directory. */
