@@ -129,7 +129,7 @@ export const historyMutations: readonly HistoryMutation[] = [
     rule: 'unannounced failures',
     only: ['service update', 'stack deploy'],
     isPromising: ({ project }) => project.services.some(({ program }) => program === 'store'),
-    seed: 54,
+    seed: 68,
   },
   {
     title: 'gives each task a new host name',
