@@ -38,7 +38,7 @@ const OFFLINE = { network_mode: 'none' };
 const stackFile = (image: string, edits: Edits): string =>
   JSON.stringify({
     services: {
-      db: { image, ...OFFLINE, volumes: ['data:/data'], ...edits.db },
+      db: { image, ...OFFLINE, volumes: ['data:/data'], deploy: { 'x-converts-data': false }, ...edits.db },
       web: { image, ...OFFLINE, deploy: { replicas: REPLICAS.web }, ...edits.web },
       mail: { image, ...OFFLINE, ...placed('node.hostname==h3'), ...edits.mail },
       search: { image, ...OFFLINE, ...placed('node.labels.disk==ssd'), ...edits.search },
