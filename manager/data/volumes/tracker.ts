@@ -14,6 +14,7 @@
 import { formatRfc3339 } from '../../../lib/clock.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { makesDefaultBackups } from '../../../model/stack/backup.js';
+import { isFolderRecordName } from '../../../model/volume/host-folder.js';
 import { listNodeIndependentVolumeNames } from '../../../model/volume/names.js';
 import type { Service, Task } from '../../../proto/types.js';
 import { KeyedLoop, CONCURRENT_KEYS } from '../../loops/keyed-loop.js';
@@ -30,7 +31,9 @@ export class VolumeTracker extends KeyedLoop {
   protected override readonly concurrency = CONCURRENT_KEYS;
 
   protected async reconcile(name: string): Promise<void> {
-    if ([...this.options.store.view.volumes.byName(name)].some(({ host_folder }) => host_folder)) return;
+    // The index of tasks has the names of their folders too, also of one whose record has just been removed.
+    const mountsVolume = (task: Task): boolean => listNodeIndependentVolumeNames(task).includes(name);
+    if (isFolderRecordName(name) && ![...this.options.store.view.tasks.byVolume(name)].some(mountsVolume)) return;
     await this.options.store.update((view) =>
       fitTransaction(reconcileVolumeRecords(view, name, formatRfc3339(this.options.clock.now()))),
     );

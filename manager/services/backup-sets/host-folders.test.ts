@@ -180,3 +180,13 @@ test('a restore into another stack replaces only the named data, and leaves its 
     ['later', ['app:1 later'], original?.id],
   );
 });
+
+test('a folder whose record is removed becomes no volume', async () => {
+  const world = await deploy(DATA, {});
+  await write(world, 'first');
+  const listRecords = () => [...world.cluster.view.volumes.byName(formatFolderRecordName(DATA))];
+  assert.equal(listRecords().length, 1);
+  await world.deploy({ a: '' }, mounting([DATA, 'shop_a'], { backup_opt_out: { stack: true } }));
+  await world.pass(MINUTE);
+  assert.deepEqual(listRecords(), []);
+});
