@@ -42,9 +42,10 @@ export const folderCalls = {
     if (keepsExisting && hasFiles) return { setAside: '' };
     const staged = host.daemon?.staged.get(staging);
     if (!staged) throw swarmError('VOLUME_MISSING', { name: staging });
-    for (const folder of folders.listWithin(path)) Object.assign(folder, { writes: 0n, database: undefined });
-    for (const [name, { writes, modified, database }] of Object.entries({ '': staged, ...staged.otherFolders }))
-      Object.assign(folders.create(posix.join(path, name)), { writes, modified, database });
+    for (const folder of folders.listWithin(path))
+      Object.assign(folder, { writes: 0n, database: undefined, schema: undefined });
+    for (const [name, { writes, modified, database, schema }] of Object.entries({ '': staged, ...staged.otherFolders }))
+      Object.assign(folders.create(posix.join(path, name)), { writes, modified, database, schema });
     return { setAside: hasFiles ? `${path}.old` : '' };
   },
 } satisfies Partial<Handlers>;
