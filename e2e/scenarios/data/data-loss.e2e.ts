@@ -192,7 +192,7 @@ test('data loss: PostgreSQL stays with its data, and loses no order', async (t) 
     });
     await cluster.swarm('node', 'update', '--availability', 'active', 'h3');
     await until('it waits', async () => /had data on node h3, but that is gone/.test(await errors('shop_db')));
-    assert.doesNotMatch(await lab.must('h3', ['docker', 'volume', 'ls']), /shop_data/);
+    assert.doesNotMatch(await lab.must('h3', ['docker', 'volume', 'ls', '-q']), /^shop_data$/m);
     await cluster.swarm('volume', 'rm', '--force', 'h3:shop_data');
     await cluster.until('it runs', () => nodesOf('shop_db').join() === other);
   });
