@@ -21,6 +21,8 @@ const LEAST_WORK = { N: 2, r: 1, p: 1 };
 const BLOCK_BYTES = 16;
 const CIPHER_KEY_BYTES = 32;
 const SCRYPT_MEMORY_MAX = 2 ** 28;
+/** Some seconds. The holder sends the file, and scrypt cannot be cancelled. */
+const SCRYPT_WORK_MAX = 2 ** 24;
 
 /** The new key is stored before the old one is removed, so the repository opens after any interruption. */
 export async function replaceCostlyKey(client: HolderClient, password: string): Promise<void> {
@@ -36,6 +38,7 @@ export async function replaceCostlyKey(client: HolderClient, password: string): 
 export async function rewrapKey(file: Buffer, password: string): Promise<Buffer | undefined> {
   const costly = JSON.parse(file.toString()) as KeyFile;
   if (costly.kdf !== 'scrypt' || costly.N === LEAST_WORK.N) return undefined;
+  if (!(costly.N * costly.r * costly.p <= SCRYPT_WORK_MAX)) return undefined;
   const data = Buffer.from(costly.data, 'base64');
   const [nonce, sealed] = [data.subarray(0, BLOCK_BYTES), data.subarray(BLOCK_BYTES, -BLOCK_BYTES)];
   const oldKey = await deriveKey(password, costly);

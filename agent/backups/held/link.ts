@@ -22,6 +22,17 @@ export function spliceStreams(a: Duplex, b: Duplex): void {
       .pipe(to);
 }
 
+/** A holder must not be able to fill this node's memory. The largest answer lists the snapshots, with 100 bytes each. */
+const BODY_BYTES_MAX = 8 * 2 ** 20;
+
+async function* limitBody(body: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  let bytes = 0;
+  for await (const chunk of body) {
+    if ((bytes += chunk.length) > BODY_BYTES_MAX) throw new Error('its answer is too long');
+    yield chunk;
+  }
+}
+
 /** Makes the few requests for which no restic is needed. All methods throw HOLDER_AWAY. */
 export class HolderClient {
   readonly #link: LinkToHolder;
@@ -56,7 +67,7 @@ export class HolderClient {
           .end(body);
       });
       if (response.statusCode !== 200) throw new Error(response.statusMessage);
-      return await buffer(response);
+      return await buffer(limitBody(response));
     } catch (cause) {
       signal.throwIfAborted();
       throw swarmError('HOLDER_AWAY', { node: this.#grant.holderName, detail: getErrorMessage(cause) }, { cause });
