@@ -16,6 +16,27 @@ const removeNode = ({ cluster }: DefaultWorld, id: string): Promise<void> =>
   cluster.change({ action: 'remove', kind: 'node', object: cluster.view.nodes.get(id)! });
 const checkRemoval = ({ cluster: { view } }: DefaultWorld, id: string): void =>
   checkRemovalConsent(view, view.nodes.get(id)!, { ref: id, force: true, accept_data_risk: false });
+/** The host of the node `from` joins as `to`, with its disk. */
+async function joinAgain({ cluster, nodes }: DefaultWorld, from: string, to: string, hostname = from): Promise<void> {
+  for (const [key, snapshots] of [...nodes.repositories].filter(([each]) => each.startsWith(`${from}:`))) {
+    nodes.repositories.delete(key);
+    nodes.repositories.set(key.replace(from, to), snapshots);
+  }
+  const { description, status } = cluster.view.nodes.get('h1')!;
+  const object = makeNode({ id: to, description: { ...description, hostname, write_records: [] }, status });
+  await cluster.change({ action: 'create', kind: 'node', object });
+}
+/** The data was on h3, which is down, and its backups are on h2. */
+async function openWithLostData(): Promise<DefaultWorld> {
+  const world = await DefaultWorld.open({ a: 'h3' });
+  world.nodes.limits.set('h2', 2e6);
+  await world.turns('first', 'second');
+  await world.cluster.setDown('h3');
+  assert.deepEqual(world.status().holder_ids, ['h2']);
+  return world;
+}
+const listFallbackKinds = ({ cluster }: DefaultWorld): string[] =>
+  listFallbacks(cluster.volume('shop_a'), cluster.view).map(({ kind }) => kind);
 const setSpec = ({ cluster }: DefaultWorld, id: string, spec: object): Promise<void> =>
   cluster.setSpec(id, { role: 'manager', ...spec });
 
@@ -216,4 +237,69 @@ test('a folder that the managers do not know is removed after a week', async () 
   assert.ok(world.nodes.repositories.has('h2:unknown'));
   await world.passWithoutSets(DAY + 2 * HOUR);
   assert.deepEqual([world.nodes.repositories.has('h2:unknown'), world.copies()], [false, { h2: ['first'] }]);
+});
+
+test('a host that joins again brings back the backups of a lost volume, even long after its node was removed', async () => {
+  for (const isRemoved of [false, true]) {
+    const world = await openWithLostData();
+    const { last_good_at, last_snapshot } = world.status();
+    await world.cluster.setDown('h2');
+    if (isRemoved) await removeNode(world, 'h2');
+    await world.passWithoutSets(isRemoved ? 8 * DAY : MINUTE);
+    assert.deepEqual(listFallbackKinds(world), []);
+    await joinAgain(world, 'h2', 'h4');
+    await world.pass(MINUTE);
+    const status = world.status();
+    assert.deepEqual(
+      [world.copies(), status.holder_ids, status.last_good_at, status.last_snapshot, listFallbackKinds(world)],
+      [{ h4: ['first', 'second'] }, ['h4'], last_good_at, last_snapshot, ['backup']],
+    );
+  }
+});
+
+test('another host does not get the repositories of a holder that may return', async () => {
+  const world = await openWithLostData();
+  await world.cluster.setDown('h2');
+  await joinAgain(world, 'h2', 'h4', 'clone');
+  await world.pass(20 * MINUTE);
+  assert.deepEqual([Object.keys(world.copies()), world.status().holder_ids], [['h2'], ['h2']]);
+});
+
+test("the backups of a lost volume return with their holder's disk, if that is mounted late", async () => {
+  const world = await openWithLostData();
+  const disk = new Map(world.nodes.repositories);
+  world.nodes.repositories.clear();
+  await world.pass(17 * MINUTE);
+  assert.deepEqual(listFallbackKinds(world), []);
+  for (const [key, snapshots] of disk) world.nodes.repositories.set(key, snapshots);
+  await world.passWithoutSets(8 * DAY);
+  assert.deepEqual([world.copies(), listFallbackKinds(world)], [{ h2: ['first', 'second'] }, ['backup']]);
+});
+
+test('a folder that returns does not displace the later backups on its holder, and expires', async () => {
+  const world = await DefaultWorld.withSet();
+  world.nodes.limits.set('h2', 2e6);
+  const disk = new Map(world.nodes.repositories);
+  world.nodes.repositories.clear();
+  await world.turns('second');
+  for (const [key, snapshots] of disk) world.nodes.repositories.set(key, snapshots);
+  await world.pass(17 * MINUTE);
+  assert.deepEqual([world.copies(), world.nodes.repositories.size], [{ h2: ['second'] }, 4]);
+  await world.passWithoutSets(7 * DAY + 2 * HOUR);
+  assert.deepEqual([world.nodes.repositories.size, world.cluster.view.heldRepositories.size], [2, 2]);
+});
+
+test('the latest backup of a lost volume does not expire while an older one stands in for it', async () => {
+  const world = await DefaultWorld.open({ a: 'h3' });
+  world.nodes.limits.set('h1', 2e6);
+  await world.turns('first');
+  await world.write('second');
+  await setSpec(world, 'h1', { availability: 'drain' });
+  await world.pass(2 * MINUTE);
+  await world.cluster.remove('shop_a');
+  for (const id of ['h3', 'h2']) await world.cluster.setDown(id);
+  await world.pass(8 * DAY);
+  await world.cluster.setUp('h2');
+  await world.pass(2 * MINUTE);
+  assert.deepEqual([world.copies().h2, world.status().holder_ids], [['second'], ['h2']]);
 });

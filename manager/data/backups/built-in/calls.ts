@@ -13,7 +13,7 @@ import { formatNodeName } from '../../../rules/volumes/find.js';
 import type { Store } from '../../../store/types.js';
 import { isNodeUp } from '../nodes.js';
 import { supportsDefaultBackups } from './holders.js';
-import { buildSubjectWrites, isHolderUp, NO_SUBJECT, toDiscarded } from './records.js';
+import { buildSubjectWrites, isHeld, isHolderUp, NO_SUBJECT, toDiscarded } from './records.js';
 import { isBuiltInRepository, toHeldRepository } from './target.js';
 
 interface BuiltInCall {
@@ -34,8 +34,8 @@ type CallHandlers = {
 /** A call without a handler goes to the repository that its request names in `held`. */
 const HANDLERS: CallHandlers = {
   'target-list': ({ store: { view } }) => {
-    const subjects = [...view.heldRepositories.values()].flatMap(({ volume_id, is_created }) =>
-      is_created && volume_id !== NO_SUBJECT ? volume_id : [],
+    const subjects = [...view.heldRepositories.values()].flatMap((record) =>
+      isHeld(record) && record.volume_id !== NO_SUBJECT ? record.volume_id : [],
     );
     return {
       repositories: [...new Set(subjects)].map((volumeId) => ({ clusterId: view.cluster()?.id ?? '', volumeId })),
@@ -93,12 +93,12 @@ function send<Name extends NodeCallName>(
   });
 }
 
-/** Returns those that restic has created, the current ones first. */
+/** Returns those with backups, the current ones first. */
 function listRecords({ store: { view } }: BuiltInCall, { clusterId, volumeId }: ResticRepository): HeldRepository[] {
   if (clusterId !== view.cluster()?.id) return [];
   return view.heldRepositories
     .byVolume(volumeId)
-    .filter(({ is_created }) => is_created)
+    .filter(isHeld)
     .sort((a, b) => Number(a.retired_at !== '') - Number(b.retired_at !== ''));
 }
 
@@ -165,7 +165,10 @@ async function storeBackup(
 ): Promise<NodeCallResult<'backup-store'>> {
   const { store } = call;
   const { held, volumeId } = request.repository;
-  const findRecord = () => store.view.heldRepositories.byVolume(volumeId).find(({ id }) => id === held?.id);
+  const findRecord = () =>
+    store.view.heldRepositories
+      .byVolume(volumeId)
+      .find(({ id, node_id }) => id === held?.id && node_id === held.nodeId);
   const requireRecord = (): HeldRepository => {
     const record = findRecord();
     if (record) return record;

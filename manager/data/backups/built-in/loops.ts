@@ -10,9 +10,11 @@ import { KeyedLoop, type LoopOptions } from '../../../loops/keyed-loop.js';
 import { fitTransaction } from '../../../store/transaction.js';
 import type { StoreEventHandlers } from '../../../store/watches.js';
 import { isNodeUp } from '../nodes.js';
+import { mayAdopt } from './adoption.js';
 import { giveWay } from './give-way.js';
+import { supportsDefaultBackups } from './holders.js';
 import { measureHolder, type HolderCaller } from './measure.js';
-import { findSubjectStatus } from './records.js';
+import { findSubjectStatus, isHolderUp, NO_HOLDER } from './records.js';
 import { isDiscarded, planUpkeep } from './upkeep.js';
 
 /**
@@ -67,9 +69,10 @@ interface HolderLoopOptions extends LoopOptions {
 const SAMPLE_INTERVAL: Millis = MINUTE;
 
 /**
- * Has holders remove the folders of discarded repositories, and frees room on those that lack it. Its keys are node ids.
+ * Has holders remove the folders of discarded repositories, frees room on those that lack it, and looks for the folders
+ * that have lost their holder. Its keys are node ids, and `NO_HOLDER` for that search.
  *
- * - Watches: held repositories; nodes that return; the samples of the holders' disks.
+ * - Watches: held repositories; nodes that join, go down or return; the samples of the holders' disks.
  * - Never: removes what may be the only copy of a volume.
  */
 export class HolderLoop extends KeyedLoop<HolderLoopOptions> {
@@ -79,7 +82,9 @@ export class HolderLoop extends KeyedLoop<HolderLoopOptions> {
 
   protected reconcile(nodeId: string): Promise<void> {
     const { store, callNode, clock, log } = this.options;
-    if (store.view.heldRepositories.byNode(nodeId).length === 0) this.#measuredAt.delete(nodeId);
+    if (nodeId === NO_HOLDER) this.#enqueueAdopters();
+    else if (store.view.heldRepositories.byNode(nodeId).length === 0 && !this.#mayHaveFolders(nodeId))
+      this.#measuredAt.delete(nodeId);
     else if (isNodeUp(store.view, nodeId)) {
       this.enqueueAfter(nodeId, SAMPLE_INTERVAL);
       if (!this.jobs.has(nodeId))
@@ -94,6 +99,20 @@ export class HolderLoop extends KeyedLoop<HolderLoopOptions> {
         );
     }
     return Promise.resolve();
+  }
+
+  #enqueueAdopters(): void {
+    const { view } = this.options.store;
+    if (Iterator.from(view.heldRepositories.values()).every((record) => isHolderUp(view, record))) return;
+    this.enqueueEach(view.nodes.values(), ({ id }) => this.#mayHaveFolders(id) && this.enqueue(id));
+  }
+
+  /** Whether the node may have brought repositories back, whose records name another holder or none. */
+  #mayHaveFolders(nodeId: string): boolean {
+    const { view } = this.options.store;
+    const node = view.nodes.get(nodeId);
+    if (!node || !supportsDefaultBackups(node)) return false;
+    return Iterator.from(view.heldRepositories.values()).some((record) => mayAdopt(view, node, record));
   }
 
   async #tend(caller: HolderCaller, nodeId: string): Promise<void> {
@@ -125,18 +144,26 @@ export class HolderLoop extends KeyedLoop<HolderLoopOptions> {
   }
 
   protected enqueueAll(): void {
-    for (const { node_id } of this.options.store.view.heldRepositories.values())
-      this.enqueueAfter(node_id, SAMPLE_INTERVAL);
+    const { heldRepositories } = this.options.store.view;
+    for (const { node_id } of heldRepositories.values()) this.enqueueAfter(node_id, SAMPLE_INTERVAL);
+    if (heldRepositories.size > 0) this.enqueue(NO_HOLDER);
   }
 
   protected readonly watches: StoreEventHandlers = {
     held_repository: ({ action, object }) =>
       action !== 'remove' &&
-      this.enqueueAfter(object.node_id, object.is_full || isDiscarded(object) ? 0 : SAMPLE_INTERVAL),
+      this.enqueueAfter(
+        object.node_id,
+        object.is_full || isDiscarded(object) || object.node_id === NO_HOLDER ? 0 : SAMPLE_INTERVAL,
+      ),
     node: (event) => {
-      if (event.action !== 'update' || event.old.status.state === event.object.status.state) return;
-      this.#measuredAt.delete(event.object.id);
-      this.enqueue(event.object.id);
+      const { id, status } = event.object;
+      const { heldRepositories } = this.options.store.view;
+      const old = event.action === 'update' ? event.old.status : undefined;
+      if (heldRepositories.size === 0 || (old?.state === status.state && old.has_left === status.has_left)) return;
+      this.#measuredAt.delete(id);
+      this.enqueue(id);
+      if (status.state === 'down' && heldRepositories.byNode(id).length > 0) this.enqueue(NO_HOLDER);
     },
   };
 }
@@ -147,7 +174,7 @@ async function removeDiscarded({ store, callNode, signal }: HolderCaller, nodeId
     await callNode(nodeId, 'holder-remove', { id }, { signal });
     await store.update(({ heldRepositories }) => {
       const object = heldRepositories.get(id);
-      return object ? [{ action: 'remove', kind: 'held_repository', object }] : [];
+      return object?.node_id === nodeId ? [{ action: 'remove', kind: 'held_repository', object }] : [];
     });
   }
 }

@@ -7,7 +7,8 @@ import { makeHeldRepository } from '../../../../proto/stack-backup-objects.js';
 import type { CallNode } from '../../../access/tunnels/node-calls.js';
 import { fitTransaction } from '../../../store/transaction.js';
 import type { Store, StoreChange } from '../../../store/types.js';
-import { buildRecordWrites, NO_SUBJECT, toDiscarded } from './records.js';
+import { planAdoption } from './adoption.js';
+import { buildRecordWrites, NO_SUBJECT, toAbsent } from './records.js';
 
 export interface HolderCaller {
   store: Store;
@@ -33,8 +34,12 @@ export async function measureHolder(
   for (const { id } of before.filter((record) => record.is_created && !sizes.has(record.id)))
     await store.update((view) => {
       const record = view.heldRepositories.get(id);
-      return record ? buildRecordWrites(view, record, toDiscarded(record)) : [];
+      return record?.node_id === nodeId ? buildRecordWrites(view, record, toAbsent(record, clock.now())) : [];
     });
+  for (const id of sizes.keys()) {
+    const plan = (): StoreChange[] => planAdoption(store.view, nodeId, id, clock.now());
+    if (plan().length > 0) await store.update(plan);
+  }
   await store.update((view) => {
     const resized = view.heldRepositories.byNode(nodeId).flatMap((record): StoreChange[] => {
       const bytes = sizes.get(record.id) ?? record.bytes;

@@ -2,7 +2,7 @@
  * Reads and changes the records of held repositories. A repository's "subject" is the volume or the stack whose backups
  * it has, and `volume_id` names either. A subject has at most one repository on each node. Pure.
  */
-import { parseTime } from '../../../../lib/clock.js';
+import { formatRfc3339, parseTime, type Millis } from '../../../../lib/clock.js';
 import { parseBackupSetRepositoryId } from '../../../../model/stack/backup.js';
 import { isBuiltIn } from '../../../../model/volume/built-in.js';
 import { isSameMessage } from '../../../../proto/objects.js';
@@ -12,6 +12,12 @@ import type { StoreChange, StoreView } from '../../../store/types.js';
 
 /** The `volume_id` of a folder that nothing refers to. The record stays until its holder has removed the folder. */
 export const NO_SUBJECT = '';
+
+/** The `node_id` of an "absent" repository. No node has its folder, but a host or a disk may bring it back. */
+export const NO_HOLDER = '';
+
+/** Whether the repository has backups, on a node of the swarm. */
+export const isHeld = ({ is_created, node_id }: HeldRepository): boolean => is_created && node_id !== NO_HOLDER;
 
 /** Returns those to which new backups go. */
 export const listCurrentRepositories = (view: StoreView, subject: string): HeldRepository[] =>
@@ -30,6 +36,20 @@ export const toDiscarded = (record: HeldRepository): HeldRepository => ({
   ...record,
   ...{ volume_id: NO_SUBJECT, stack: '', retired_at: '', last_good: null, is_created: false, is_full: false },
 });
+
+export const toAbsent = (record: HeldRepository, now: Millis): HeldRepository => ({
+  ...toRetired(record, now),
+  ...{ node_id: NO_HOLDER, is_full: false },
+});
+
+export const toRetired = (record: HeldRepository, now: Millis): HeldRepository => ({
+  ...record,
+  retired_at: record.retired_at || formatRfc3339(now),
+});
+
+/** Returns -Infinity if it has none. */
+export const getLastGoodTime = ({ last_good }: HeldRepository): Millis =>
+  last_good ? parseTime(last_good.time) : -Infinity;
 
 export function findSubjectStatus(view: StoreView, subject: string): BackupStatus | undefined {
   const stack = parseBackupSetRepositoryId(subject);
@@ -51,11 +71,10 @@ export function buildSubjectWrites(
   patch: Partial<BackupStatus> = {},
 ): StoreChange[] {
   const status = findSubjectStatus(view, subject);
-  const records = next.map((record) =>
-    status && record.volume_id === subject && view.heldRepositories.get(record.id)
-      ? withLastGood(record, status)
-      : record,
-  );
+  const records = next.map((record) => {
+    const stored = view.heldRepositories.get(record.id);
+    return status && stored && record.volume_id === subject ? withLastGood(record, stored.node_id, status) : record;
+  });
   const writes = records.flatMap((object): StoreChange[] => {
     const stored = view.heldRepositories.get(object.id);
     return isSameMessage(stored, object)
@@ -66,7 +85,7 @@ export function buildSubjectWrites(
     .byVolume(subject)
     .filter(({ id }) => !records.some((record) => record.id === id))
     .map((object): StoreChange => ({ action: 'remove', kind: 'held_repository', object }));
-  const own = records.filter(({ volume_id }) => volume_id === subject);
+  const own = records.filter(({ volume_id, node_id }) => volume_id === subject && node_id !== NO_HOLDER);
   const statusWrites = status
     ? buildStatusWrites(view, subject, { ...withBestCopy(view, subject, status, own), ...patch })
     : [];
@@ -95,9 +114,9 @@ function buildStatusWrites(view: StoreView, subject: string, status: BackupStatu
 }
 
 /** A record remembers its last good backup, for the time when the status names a later one on another node. */
-function withLastGood(record: HeldRepository, status: BackupStatus): HeldRepository {
+function withLastGood(record: HeldRepository, holderId: string, status: BackupStatus): HeldRepository {
   const { holder_ids, last_good_at: time, last_snapshot: snapshot, last_bytes: bytes } = status;
-  return record.is_created && holder_ids.includes(record.node_id) && snapshot !== ''
+  return record.is_created && holder_ids.includes(holderId) && snapshot !== ''
     ? { ...record, last_good: { time, snapshot, bytes } }
     : record;
 }
@@ -109,13 +128,13 @@ function withBestCopy(
   status: BackupStatus,
   records: readonly HeldRepository[],
 ): BackupStatus {
-  if (status.holder_ids.length === 0) return status;
   const good = records.filter(({ last_good }) => last_good);
+  const hasReturned = ({ id, node_id }: HeldRepository): boolean => view.heldRepositories.get(id)?.node_id !== node_id;
+  if (status.holder_ids.length === 0 && (status.last_good_at !== '' || !good.some(hasReturned))) return status;
   const isNamed = ({ node_id }: HeldRepository): boolean => status.holder_ids.includes(node_id);
   const reachable = good.filter((record) => isHolderUp(view, record));
-  const getTime = ({ last_good }: HeldRepository): number => parseTime(last_good?.time ?? '');
   const best = (reachable.length > 0 ? reachable : good).toSorted(
-    (a, b) => getTime(b) - getTime(a) || Number(isNamed(b)) - Number(isNamed(a)),
+    (a, b) => getLastGoodTime(b) - getLastGoodTime(a) || Number(isNamed(b)) - Number(isNamed(a)),
   )[0]?.last_good;
   if (!best)
     return {

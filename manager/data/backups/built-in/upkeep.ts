@@ -1,5 +1,5 @@
 /** Decides how long a held repository stays, and which one gives way when a holder lacks room. Pure. */
-import { formatRfc3339, parseTime, type Millis } from '../../../../lib/clock.js';
+import { parseTime, type Millis } from '../../../../lib/clock.js';
 import { limits } from '../../../../lib/limits.js';
 import { listRetainedUpgradeSets } from '../../../../model/app-upgrade/sets.js';
 import { findStackBackupPolicy, parseBackupSetRepositoryId } from '../../../../model/stack/backup.js';
@@ -9,7 +9,16 @@ import { isBuiltIn } from '../../../../model/volume/built-in.js';
 import { isTrueCopyLost } from '../../../../model/volume/fallbacks.js';
 import type { HeldRepository } from '../../../../proto/types.js';
 import type { StoreChange, StoreView } from '../../../store/types.js';
-import { buildSubjectWrites, hasLastGoodBackup, NO_SUBJECT, toDiscarded } from './records.js';
+import {
+  buildSubjectWrites,
+  getLastGoodTime,
+  hasLastGoodBackup,
+  NO_HOLDER,
+  NO_SUBJECT,
+  toAbsent,
+  toDiscarded,
+  toRetired,
+} from './records.js';
 
 /** Returns the policy by which the subject is backed up now. */
 function findPolicy(view: StoreView, subject: string): { target: string } | undefined {
@@ -26,7 +35,10 @@ export function mayBeOnlyCopy(view: StoreView, record: HeldRepository): boolean 
   if (!volume || !record.last_good) return false;
   if (isBeingRestored(volume)) return true;
   const isAwaited = volume.has_data && resolveOnLossPolicy(volume, view.cluster()) !== 'empty';
-  return isAwaited && isTrueCopyLost(volume, view) && hasLastGoodBackup(view, record);
+  // While its holder is away, the status names an earlier backup, or none.
+  const { last_good_at } = volume.backup_status;
+  const isLater = last_good_at === '' || getLastGoodTime(record) > parseTime(last_good_at);
+  return isAwaited && isTrueCopyLost(volume, view) && (hasLastGoodBackup(view, record) || isLater);
 }
 
 /** A former repository has the last good backup until the new one, or the stack's own target, has a later one. */
@@ -47,9 +59,10 @@ export function planUpkeep(view: StoreView, subject: string, now: Millis): Store
   const hasEnded = subject !== NO_SUBJECT && !isBuiltIn(findPolicy(view, subject));
   const records = view.heldRepositories
     .byVolume(subject)
-    .filter(({ node_id }) => view.nodes.get(node_id))
-    .map((record) => (hasEnded ? { ...record, retired_at: record.retired_at || formatRfc3339(now) } : record))
-    .map((record) => (computeExpiry(view, record, now) <= now ? toDiscarded(record) : record));
+    .map((record) => (view.nodes.get(record.node_id) ? record : toAbsent(record, now)))
+    .map((record) => (hasEnded ? toRetired(record, now) : record))
+    .map((record) => (computeExpiry(view, record, now) <= now ? toDiscarded(record) : record))
+    .filter(({ volume_id, node_id }) => volume_id !== NO_SUBJECT || node_id !== NO_HOLDER);
   return buildSubjectWrites(view, subject, records);
 }
 

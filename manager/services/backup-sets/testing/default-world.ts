@@ -4,6 +4,7 @@ import { STACK_LABEL } from '../../../../model/labels.js';
 import { listStackBackupProblems } from '../../../../model/stack/backup-health.js';
 import { listVolumeBackupProblems } from '../../../../model/volume/backup-health.js';
 import { makeNode } from '../../../../proto/objects.js';
+import { isHeld } from '../../../data/backups/built-in/records.js';
 import type { SpecOverrides } from '../../../testing/volume-cluster.js';
 import { SetWorld } from './set-world.js';
 
@@ -96,7 +97,7 @@ export class DefaultWorld {
   }
   /** Returns the data of the good backups on each node that holds some. */
   copies(subject = 'shop_a'): Record<string, string[]> {
-    const records = this.cluster.view.heldRepositories.byVolume(subject).filter(({ is_created }) => is_created);
+    const records = this.cluster.view.heldRepositories.byVolume(subject).filter(isHeld);
     return Object.fromEntries(records.map(({ id, node_id }) => [node_id, this.nodes.good(`${node_id}:${id}`)]));
   }
   /** Returns the kinds of the problems that would raise an alert. */
