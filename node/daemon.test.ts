@@ -55,9 +55,10 @@ test('swarmd: init, join, a service on both hosts, restart of each, leave', asyn
 
   await assert.rejects(unary(first.local, 'Leave', {}), { code: 'LAST_MANAGER' });
   await mkdir(join(second.stateDir, 'swarm-backups/held'), { recursive: true }); // its engine's folder is out of reach
-  await unary(second.local, 'Leave', {});
+  const { warnings } = await unary(second.local, 'Leave', {});
+  assert.match(warnings.join(), /backups in \S+\/swarm-backups stay on this host.*joins again/);
   assert.deepEqual(await second.engine.listContainers({}), []);
-  assert.deepEqual(await readdir(second.stateDir), []);
+  assert.deepEqual(await readdir(second.stateDir, { recursive: true }), ['swarm-backups', 'swarm-backups/held']);
   assert.equal((await unary(second.local, 'GetStatus', {})).state, 'inactive');
   await unary(first.local, 'Leave', { force: true });
   await assert.rejects(unary(first.control, 'ListNodes', {}), { code: 'NO_MANAGER' });
@@ -75,7 +76,6 @@ test('swarmd: a node that fails to leave remains a member, and can try again', a
   await unary(first.control, 'CreateService', { spec: { ...web(1).spec, name: 'all', mode: { global: {} } } });
   const places = await tasksIn(first, 'running', 4);
   assert.ok([...places.values()].includes(node_id));
-  await mkdir(join(second.stateDir, 'swarm-backups/held'), { recursive: true }); // its engine's folder is out of reach
   await unary(second.local, 'Leave', {});
   assert.deepEqual(await second.engine.listContainers({}), []);
 });

@@ -1,11 +1,14 @@
-/** Frees the disk of a node that was removed from its swarm. No manager would tell it to give way any more. */
+/**
+ * Frees the private copies of a node that was removed from its swarm, since no backup will use them. Its repositories
+ * stay, because one of them may be all that is left of another host's data.
+ */
 import type { Clock, Millis } from '../../lib/clock.js';
 import { getErrorMessage } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
 
 interface RemovalCleanerOptions {
-  /** Removes the held repositories and the private copies. */
+  /** Removes the private copies. */
   clean: () => Promise<void>;
   clock: Clock;
   log: Log;
@@ -20,7 +23,7 @@ export class RemovalCleaner {
     this.#options = options;
   }
 
-  /** Call this each time a manager refuses the node as removed. One answer alone deletes no backup. */
+  /** Call this each time a manager refuses the node as removed. */
   async handleRefusal(): Promise<void> {
     const { clean, clock, log } = this.#options;
     this.#dueAt ??= clock.monotonic() + limits.held_removal_wait_ms;
@@ -28,7 +31,7 @@ export class RemovalCleaner {
     this.#dueAt = Infinity;
     await clean().catch((error: unknown) => {
       this.#dueAt = undefined;
-      log.warn({ reason: getErrorMessage(error) }, 'cannot remove the backups that this node has held');
+      log.warn({ reason: getErrorMessage(error) }, 'cannot remove the private copies of volumes');
     });
   }
 

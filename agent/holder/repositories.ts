@@ -43,6 +43,9 @@ export function assertRepositoryId(id: string): void {
     throw swarmError('INVALID_FIELD', { field: 'id of a repository', value: id, expected: 'letters and digits' });
 }
 
+export const listRepositoryIds = async (root: string): Promise<string[]> =>
+  (await listNames(root)).filter((name) => REPOSITORY_ID.test(name));
+
 export class HeldRepositories {
   readonly #root: string;
   readonly #onChange: (bytes: number) => void;
@@ -82,7 +85,7 @@ export class HeldRepositories {
 
   /** Reads the sizes from the disk, since an administrator may have removed files. */
   async measure(): Promise<{ id: string; bytes: number }[]> {
-    const names = (await listNames(this.#root)).filter((name) => REPOSITORY_ID.test(name));
+    const names = await listRepositoryIds(this.#root);
     for (const id of new Set([...names, ...this.#bytesById.keys()])) await this.#changes.run(() => this.#measure(id));
     return [...this.#bytesById].map(([id, bytes]) => ({ id, bytes }));
   }

@@ -69,10 +69,6 @@ export class HolderService {
     return (await this.#open()).budget;
   }
 
-  async removeAll(): Promise<void> {
-    for (const { id } of await (await this.#open()).repositories.measure()) await this.#remove(id);
-  }
-
   async #remove(id: string): Promise<void> {
     const { repositories } = await this.#open();
     await Promise.all(this.#listSessions(id).map((session) => session.close()));

@@ -143,8 +143,7 @@ export class NodeTunnels {
       volumeGuard,
       openBudget: () => holder.openBudget(),
     });
-    const clean = (): Promise<void> => holder.removeAll().then(() => this.freezes.removeCopies());
-    this.removalCleaner = new RemovalCleaner({ clean, clock, log });
+    this.removalCleaner = new RemovalCleaner({ clean: () => this.freezes.removeCopies(), clock, log });
     const linkToHolder: LinkToHolder = ({ id, managerAddr }, stream) =>
       managerAddr === undefined ? holder.serve(id, stream) : spliceStreams(stream, this.#connect(id, managerAddr));
     const dependencies = {

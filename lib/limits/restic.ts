@@ -58,7 +58,7 @@ export const resticLimits = {
   /** A holder keeps the locks of a call in memory. restic has one or two, of about 200 bytes. */
   held_locks_max: 16,
   held_lock_bytes_max: 4096,
-  /** A removed node deletes its repositories when the managers have refused it for this long. */
+  /** A removed node deletes its private copies when the managers have refused it for this long. */
   held_removal_wait_ms: 10 * 60_000,
   /** A node remembers the snapshots of this many held repositories. */
   held_listings_max: 1024,

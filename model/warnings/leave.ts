@@ -1,4 +1,6 @@
 /** Warns about the data that stays on a host when it leaves its swarm. Pure. */
+import { DAY } from '../../lib/clock.js';
+import { limits } from '../../lib/limits.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { BUILT_LABEL } from '../image/built.js';
 
@@ -44,4 +46,16 @@ export function listLeaveWarnings(
         ]
       : []),
   ];
+}
+
+/** `folder` has the host's repositories of the built-in backup target. Their keys are in the managers' state. */
+export function describeHeldBackups(folder: string, { isLast }: { isLast: boolean }): string {
+  const wayBack = isLast
+    ? 'Only a swarm that "swarm manager restore" has brought back can read them'
+    : 'They may be the last of a lost host, and the swarm finds them if this host joins again';
+  return (
+    `the default backups in ${folder} stay on this host. ${wayBack}. ` +
+    `Any other swarm deletes them within ${limits.retired_repository_ms / DAY} days of finding them. ` +
+    `To delete them now: rm -r ${shellQuote(folder)}`
+  );
 }

@@ -1,6 +1,6 @@
 /** What `leave` and the recoveries say about the data of services. */
 import assert from 'node:assert/strict';
-import { mkdir, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import test from 'node:test';
 import { STACK_LABEL } from '../../model/labels.js';
@@ -55,6 +55,18 @@ test('leave: the last manager promises no wait, and an answer that makes no sens
   assert.match(await leave({ Volumes: [await volumeOn(host, 'db', 'm1')] }), /host: db\. Services of a new swarm/);
   assert.match(await leave({ Volumes: 1 }), /could not be listed/);
   assert.equal(await leave({ Volumes: null }), '');
+});
+
+test('leave: the last manager keeps its default backups for a restore of the managers', async (t) => {
+  const host = await (await Host.make(t)).start();
+  await host.init();
+  const file = await backup(host);
+  const folder = join(host.stateDir, 'swarm-backups'); // its engine's folder is out of reach
+  await mkdir(join(folder, 'held'), { recursive: true });
+  const { warnings } = await unary(host.local, 'Leave', { force: true });
+  assert.match(warnings.join(), /swarm-backups stay on this host\. Only a swarm that "swarm manager restore"/);
+  await restore(host, file);
+  assert.deepEqual(await readdir(folder), ['held']);
 });
 
 test('both recoveries say that tasks wait, if a volume has data', async (t) => {

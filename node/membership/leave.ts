@@ -1,6 +1,7 @@
 /** `swarm leave`: which nodes may leave, how they do, and what remains. */
 import { TaskFolder } from '../../agent/dependencies/folder.js';
-import { findHolderFolder, removeTree } from '../../agent/holder/folder.js';
+import { findHolderFolder } from '../../agent/holder/folder.js';
+import { listRepositoryIds } from '../../agent/holder/repositories.js';
 import { removeProxy, removeProxyFolder } from '../../agent/ingress/host.js';
 import { removeAllContainers, removeAllNetworks } from '../../agent/remove-all.js';
 import { createSqliteRecovery } from '../../agent/sqlite/recovery.js';
@@ -9,7 +10,7 @@ import { EngineClient } from '../../engine/client.js';
 import { NODE_LABEL } from '../../engine/labels.js';
 import { classifyOwnContainer, isTaskContainer } from '../../engine/own-containers.js';
 import { getErrorMessage, swarmError, SwarmError } from '../../lib/errors.js';
-import { listLeaveWarnings } from '../../model/warnings/leave.js';
+import { describeHeldBackups, listLeaveWarnings } from '../../model/warnings/leave.js';
 import type { LeaveRequest } from '../../proto/gen/swarm/v1/LeaveRequest.js';
 import type { LeaveResponseInput } from '../../proto/gen/swarm/v1/LeaveResponse.js';
 import { readCertifiedNodeId } from '../identity/files.js';
@@ -52,7 +53,7 @@ export async function leaveSwarm(membership: HostMembership, { force }: LeaveReq
   });
   membership.clearMember();
   await clearNodeState(dependencies.stateDir);
-  await removeHeldRepositories(dependencies);
+  warnings.push(...(await listBackupWarnings(dependencies, isLastManager && !member.isCopy)));
   return {
     notice: describeLeftovers({
       networks,
@@ -96,7 +97,8 @@ async function leaveWithUnreadableState(
   const { managers = [], advertiseAddr } = (await ignoreDamagedFile(loadNodeState(stateDir))) ?? {};
   const isLocked = blocked.code === 'SWARM_LOCKED';
   const hasOthers = managers.some((addr) => addr !== advertiseAddr);
-  const warnings = await listDataWarnings(dependencies, nodeId, managers.length > 0 && !hasOthers);
+  const isLastManager = managers.length > 0 && !hasOthers;
+  const warnings = await listDataWarnings(dependencies, nodeId, isLastManager);
   const leftovers: Leftovers = {};
   if (nodeId === undefined) {
     const containers = await engine.listContainers({});
@@ -114,16 +116,17 @@ async function leaveWithUnreadableState(
   }
   await new TaskFolder({ path: tasksDir }).remove();
   await clearNodeState(stateDir);
-  await removeHeldRepositories(dependencies);
+  warnings.push(...(await listBackupWarnings(dependencies, isLastManager)));
   return { notice: describeLeftovers(leftovers), warnings };
 }
 
-/** No swarm can reach them any more. A failure does not keep the host from leaving. */
-async function removeHeldRepositories({ engine, stateDir, log }: MemberDependencies): Promise<void> {
+/** The folder stays, since it may have all that is left of a lost host's data. A failure only adds a warning. */
+async function listBackupWarnings({ engine, stateDir }: MemberDependencies, isLast: boolean): Promise<string[]> {
   try {
-    await removeTree(await findHolderFolder((await engine.info()).rootDir, stateDir));
+    const folder = await findHolderFolder((await engine.info()).rootDir, stateDir);
+    return (await listRepositoryIds(folder)).length > 0 ? [describeHeldBackups(folder, { isLast })] : [];
   } catch (error) {
-    log.error({ err: getErrorMessage(error) }, 'cannot remove the backups that this node has held');
+    return [`default backups stay on this host, but they could not be listed: ${getErrorMessage(error)}`];
   }
 }
 
