@@ -68,7 +68,11 @@ function findQuestion(unshared: UnsharedVolume, context: VolumeWarningContext): 
     description?.write_records.some((record) => record.volume === name && isWritten(record)) ?? false;
   const writtenNodes = context.nodes.filter(isWrittenOn);
   const server = findServer(spec, source);
-  const isDatabase = server !== undefined && !spec.quorum?.group && !(server.mayBeCache && isDispensable(spec, source));
+  const hasDatabaseFiles = writtenNodes.some(({ description }) =>
+    description?.write_records.some((record) => record.volume === name && record.database !== ''),
+  );
+  const isServer = server ? !(server.mayBeCache && isDispensable(spec, source)) : hasDatabaseFiles;
+  const isDatabase = isServer && !spec.quorum?.group;
   if (!isDatabase && (writtenNodes.length === 0 || isDispensable(spec, source) || isCache(spec, source)))
     return undefined;
   const allowedNodes = listAllowedNodes(spec, context);

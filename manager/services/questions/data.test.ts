@@ -112,6 +112,28 @@ test("a stack asks before its own volume is another stack's, but not as a reader
   assert.equal(await deploy('staging', inStack('staging', 'shop_db_data')), '');
 });
 
+test('separate copies are no consent to split a database that its node has found, whatever the image', async () => {
+  const db = (replicas: number): SpecOverrides => ({
+    mode: { replicated: { replicas } },
+    task_template: {
+      container_spec: { image: 'own:1', mounts: [{ type: 'volume', source: 'data', target: '/state' }] },
+    },
+    volumes: [{ source: 'data', separate_copies: true }],
+  });
+  const cluster = await start({ db: db(1) });
+  const askAfterReport = async (database: string): Promise<string> => {
+    const node = cluster.view.nodes.get('h1')!;
+    const write_records = [
+      { service: 'db', volume: 'data', target: '/state', start_epoch: 1, change_epoch: 1, database },
+    ];
+    const object = makeNode({ ...node, description: { ...node.description, write_records } });
+    await cluster.change({ action: 'update', kind: 'node', object });
+    return ask(cluster, { db: db(2) });
+  };
+  assert.equal(await askAfterReport(''), '');
+  assert.match(await askAfterReport('PostgreSQL'), /^SPLIT_DATA db: replicas on other nodes get an empty/);
+});
+
 test('replicas ask before they split or leave a volume that has been written to', async () => {
   const two = { mode: { replicated: { replicas: 2 } } };
   const uploads = (more: SpecOverrides = {}, constraints: string[] = []): SpecOverrides => {
