@@ -139,7 +139,10 @@ async function scaleWithData(operator: Operator, dice: Dice, service: Service): 
 
 /** Of the other services, only one without data gets more replicas, or one that the swarm knows to be a database. */
 async function scale(operator: Operator, dice: Dice): Promise<void> {
-  const withData = operator.project.services.find(({ mayScale }) => mayScale);
+  // With `x-shared: false`, the file has asked for copies of an app's files.
+  const withData = operator.project.services.find(
+    ({ mayScale, program, isShared }) => mayScale && (program !== 'app' || isShared !== false),
+  );
   if (withData && dice.chance(800)) return scaleWithData(operator, dice, withData);
   const service = dice.pick(
     operator.project.services.filter(({ program }) => program !== 'store' && program !== 'job'),
