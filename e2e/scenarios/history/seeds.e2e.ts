@@ -11,7 +11,7 @@ import { hear, patiently } from '../../lab/patience.js';
  * They have two hosts and few tasks, and a host loses its power. The first restores a dump of PostgreSQL. The second
  * begins on the previous release, and moves a volume.
  */
-const SEEDS = [5_732, 13_044];
+const SEEDS = [26_608, 22_715];
 
 for (const seed of SEEDS) {
   test(`history: seed ${seed} breaks no rule on real engines`, async () => {
