@@ -45,7 +45,9 @@ export async function upgradeApp(operator: Operator, dice: Dice): Promise<void> 
   operator.edit({ project: { ...before, services }, description });
   const skip = dice.chance(100) ? '--no-backup' : '';
   const rehearses = skip === '' && hasSetPolicy(before) && dice.chance(500) && !updatesItself;
-  const isHarmless = wasInOrder && flaw === '' && (before.backup === 'off' || before.services.every(isInSets));
+  // No set has a volume with its own `x-backup`, so its upgrade rightly meets a question.
+  const isCovered = before.backup !== 'volumes' && before.services.every(isInSets);
+  const isHarmless = wasInOrder && flaw === '' && (before.backup === 'off' || isCovered);
   const expects = isHarmless ? listReleaseEffects(before, operator.project) : undefined;
   const flags = `--prune ${rehearses ? '--rehearse' : skip} ${dice.chance(400) ? '--rollback-on-failure' : ''}`;
   const bringImage = async (): Promise<boolean> => {
