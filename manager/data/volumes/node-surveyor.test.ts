@@ -59,6 +59,18 @@ test('marks: a true copy without a mark gets one, and nothing is in doubt', asyn
   assert.deepEqual([disks.get('h1:data')?.mark, doubts()], [world.volume().mark, []]);
 });
 
+test('marks: a record does not keep a mark that no task will write, since backups would miss the volume', async () => {
+  for (const markOfTask of ['a', 'b']) {
+    const { world, pass, returns } = await setUp();
+    await world.putService('db', { volumes: [{ source: 'data', on_loss: 'empty' }] });
+    await world.addTask('db', 'h1', { volume_marks: { data: markOfTask } });
+    await world.putVolume({ mark: 'b' });
+    await returns('h1');
+    await pass();
+    assert.equal(world.volume().mark, markOfTask);
+  }
+});
+
 test('marks: a volume that was made again is not the data, until a user accepts it', async () => {
   const { world, disks, pass, said, use, doubts } = await setUp();
   disks.make('h1:data', { empty: true });

@@ -29,7 +29,7 @@ import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import { withPredecessorsSettled } from '../../../model/volume/successors.js';
 import { listTmpfsVolumes } from '../../../model/volume/tmpfs.js';
 import { isSameMessage } from '../../../proto/objects.js';
-import type { Service, Volume, VolumeCopy } from '../../../proto/types.js';
+import type { Service, Task, Volume, VolumeCopy } from '../../../proto/types.js';
 import { formatNodeName, listBoundServices, listTasksOnTrueCopy } from '../../rules/volumes/find.js';
 import type { StoreView } from '../../store/types.js';
 
@@ -192,7 +192,10 @@ function applyTrueCopyFinding(
   if (mustWaitIfMissing(view, volume)) return { ...volume, missing: isGone ? 'gone' : 'replaced' };
   // A task may be about to create and mark the volume. But after the managers were restored, the tasks in the store may
   // be long gone.
-  if (volume.survey !== 'after_recovery' && listTasksOnTrueCopy(view, volume).length > 0) return volume;
+  // A task that has been running since before the record got this mark will never write it.
+  const mayMark = ({ status, volume_marks }: Task): boolean =>
+    isGone || status.state !== 'running' || volume_marks[volume.name] === mark;
+  if (volume.survey !== 'after_recovery' && listTasksOnTrueCopy(view, volume).some(mayMark)) return volume;
   if (!isGone) return { ...volume, has_driver: finding.shared, missing: 'present', mark: finding.mark ?? '' };
   if (isPerNodeVolume(volume)) return withEmptiedData(volume);
   return volume.backup_status.last_good_at !== '' ? { ...volume, missing: 'present' } : withoutTrueCopy(volume, now);
