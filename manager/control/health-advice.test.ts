@@ -3,7 +3,7 @@ import test from 'node:test';
 import { formatRfc3339 } from '../../lib/clock.js';
 import { runToCompletion } from '../../lib/slices.js';
 import type { ClusterCall } from '../../model/cluster-api.js';
-import { STACK_LABEL } from '../../model/labels.js';
+import { CONVERTS_DATA_LABEL, STACK_LABEL } from '../../model/labels.js';
 import { isTaskUp } from '../../model/service/canary.js';
 import type { VolumeInput } from '../../proto/gen/swarm/v1/Volume.js';
 import { makeNode, makeVolume } from '../../proto/objects.js';
@@ -19,7 +19,11 @@ const MINUTE = 60_000;
 const call: ClusterCall = { caller: { kind: 'local' }, signal: new AbortController().signal, author: 'ana' };
 const getHealth = (world: AlertWorld) => world.api().getHealth({}, call);
 const mounts = [{ type: 'volume' as const, source: 'data', target: '/data' }];
-const db = (image: string) => shop('db', image, { task_template: { container_spec: { mounts } } });
+/** Its images keep the format of the data, so a rollback can help. */
+function db(image: string) {
+  const spec = shop('db', image, { task_template: { container_spec: { mounts } } });
+  return { ...spec, labels: { ...spec.labels, [CONVERTS_DATA_LABEL]: 'false' } };
+}
 
 /** This world places tasks at random, but the store keeps them with their data. */
 async function startOnOneNode(): Promise<AlertWorld> {
