@@ -9,14 +9,14 @@ const EXTRA_HOST_FLAGS =
 /** The commands that Docker has too, each with those of our flags that Docker lacks. */
 const SHARED_COMMANDS: Readonly<Record<string, string>> = {
   ca: '',
-  init: `${EXTRA_HOST_FLAGS} down-after encryption ipv6 keep-logs keep-logs-size on-loss`,
+  init: `${EXTRA_HOST_FLAGS} default-backups down-after encryption ipv6 keep-logs keep-logs-size on-loss`,
   join: EXTRA_HOST_FLAGS,
   'join-token': '',
   leave: '',
   unlock: '',
   'unlock-key': '',
   update:
-    'alert-delay default-addr-pool default-addr-pool-mask-length down-after encryption exec keep-logs keep-logs-size last-lines on-loss renew-images',
+    'alert-delay default-addr-pool default-addr-pool-mask-length default-backups down-after encryption exec keep-logs keep-logs-size last-lines on-loss renew-images',
   'node demote': 'detach force',
   'node inspect': '',
   'node ls': '',

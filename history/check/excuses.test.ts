@@ -313,11 +313,10 @@ test('history excuses: rows may lack their files only after the operator has rep
   };
   assert.deepEqual(judgeAfter('volume restore --yes files'), []);
   assert.deepEqual(judgeAfter('stack restore --yes shop'), ['damaged database']);
-  // The set has neither a volume on NFS nor a bind volume.
-  for (const directory of ['shared:/data/db1', 'h1:/srv/db1']) {
-    assert.deepEqual(judgeAfter('stack restore --yes shop', directory), []);
-    assert.deepEqual(judgeAfter('stack restart shop', directory), ['damaged database']);
-  }
+  // The set has a host folder, but nothing on NFS.
+  assert.deepEqual(judgeAfter('stack restore --yes shop', 'h1:/srv/db1'), ['damaged database']);
+  assert.deepEqual(judgeAfter('stack restore --yes shop', 'shared:/data/db1'), []);
+  assert.deepEqual(judgeAfter('stack restart shop', 'shared:/data/db1'), ['damaged database']);
 });
 
 test('history excuses: rows may lack the files of a mount that the operator has agreed to go without', () => {

@@ -46,7 +46,7 @@ test('snapshot: its pieces together are the bytes of one message, as earlier ver
   assert.ok(bytesOf(store).equals(whole));
   assert.deepEqual(Object.keys(getMessageFields('StoreSnapshot')), [
     'index',
-    ...OBJECT_KINDS.map((kind) => `${kind}s`),
+    ...OBJECT_KINDS.map((kind) => `${kind.replace(/y$/, 'ie')}s`),
   ]);
 });
 

@@ -71,6 +71,8 @@ export const COMMAND_WARNING_REASONS = {
     backups_of_other_cluster: "Another cluster's backups are about to be deleted. The command then asks.",
     set_report:
       'A backup or restore names what it has left out or not cleaned up. A set that lacks data is marked as partial, and its restore needs consent.',
+    node_restore_report:
+      "The plan that brings back a lost host's data names what will differ. It asks if a task may still write, and deletes nothing.",
     restore_plan_report:
       'The plan of a restore names what will differ. It asks before it replaces data, which it then sets aside.',
   },

@@ -43,7 +43,7 @@ async function restoreNodes(app: App, refs: readonly string[], options: Options)
   const request = { refs: [...refs], replace: false };
   const plan = await app.cluster.restoreNodes({ ...request, dry_run: true });
   if (!options.quiet || options.dryRun) app.io.out(renderPlan(plan));
-  app.warn(plan.warnings.map((text) => createWarning('restore_plan_report', text)));
+  app.warn(plan.warnings.map((text) => createWarning('node_restore_report', text)));
   const codes: ExitCode[] = [];
   let { skipped } = plan;
   if (options.dryRun) {

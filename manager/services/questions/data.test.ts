@@ -176,7 +176,7 @@ test('another major version of PostgreSQL asks, and the rollback from it does no
   const mounts = [{ type: 'volume', source: 'db', target: '/var/lib/postgresql/data' } as const];
   const cluster = await start({ db: running({ image: 'postgres:15', mounts }) });
   const db = running({ image: 'postgres:16', mounts });
-  assert.match(await ask(cluster, { db }), /^INCOMPATIBLE_DATA db: PostgreSQL 16 cannot read data that version 15/);
+  assert.match(await ask(cluster, { db }), /^INCOMPATIBLE_DATA db: PostgreSQL 16 cannot read data that version 15/m);
   assert.equal(await ask(cluster, { db }, { isRollback: true }), '');
 });
 
