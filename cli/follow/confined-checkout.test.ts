@@ -64,11 +64,11 @@ async function createCheckout(t: TestContext) {
       throw toFileError('FILE_UNREADABLE', path, error);
     }
   };
-  const deploy = async (compose: string | undefined, settings: Partial<FollowSpec> = {}) => {
+  const deploy = async (compose: string | undefined, settings: Partial<FollowSpec> = {}, consents: string[] = []) => {
     const { spec } = makeStackFollow({ spec: { url: 'git@example.com:shop.git', ...settings } });
     if (compose !== undefined) writeFileSync(join(root, 'checkout', spec.folder, 'compose.yaml'), compose);
     const job: CommitDeployJob = {
-      ...{ stack: 'shop', spec, checkout: join(root, 'checkout'), unfetchedPaths: ['site/theme'], consents: [] },
+      ...{ stack: 'shop', spec, checkout: join(root, 'checkout'), unfetchedPaths: ['site/theme'], consents },
       commit: { id: 'a'.repeat(40), author: 'Bo', subject: 'A change', is_modified: false },
       buildLimits: { memoryBytes: 1 },
     };
@@ -163,6 +163,8 @@ test('a failed upgrade is not rolled back to the older image, nor is a later com
         'sha256:1',
         `sha256:${digit}`,
       ),
+      {},
+      ['UPGRADE_WITHOUT_BACKUP'],
     );
   world.fails = ({ spec }) => spec.container_spec.env.includes('MODE=broken');
   const codes = [];

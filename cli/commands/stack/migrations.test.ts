@@ -132,7 +132,8 @@ test('a route passes to another service in one step, also if that recovers after
 test('a rollback runs a global service, and warns of a volume that a skipped one fills', async (t) => {
   const { run, deploy, runs } = await start(t);
   const mount = 'volumes: ["assets:/assets"]';
-  for (const tag of ['1', '2']) await deploy(`${migrationWith(mount, tag)}\n    ${mount}\nvolumes: { assets: {} }`);
+  for (const tag of ['1', '2'])
+    await deploy(`${migrationWith(mount, tag)}\n    ${mount}\nvolumes: { assets: {} }`, '--no-backup');
   assert.match((await run('swarm stack rollback --dry-run shop')).out, /shop_assets keeps .* --force shop_migrate/);
   await run('swarm stack rm shop');
   for (const tag of ['3', '4']) await deploy(migrationWith('deploy: { mode: global }', tag));

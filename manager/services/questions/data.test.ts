@@ -177,7 +177,7 @@ test('another major version of PostgreSQL asks, and the rollback from it does no
   const cluster = await start({ db: running({ image: 'postgres:15', mounts }) });
   const db = running({ image: 'postgres:16', mounts });
   assert.match(await ask(cluster, { db }), /^INCOMPATIBLE_DATA db: PostgreSQL 16 cannot read data that version 15/m);
-  assert.equal(await ask(cluster, { db }, { isRollback: true }), '');
+  assert.doesNotMatch(await ask(cluster, { db }, { isRollback: true }), /INCOMPATIBLE_DATA/);
 });
 
 test('Keycloak: a minor upgrade that overlaps asks, until its advice is taken', async () => {
