@@ -4,6 +4,7 @@ import test from 'node:test';
 import { HOUR, MINUTE } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { listVolumeBackupProblems } from '../../../model/volume/backup-health.js';
+import { BUILT_IN_TARGET } from '../../../model/volume/built-in.js';
 import type { BackupPolicyInput } from '../../../proto/gen/swarm/v1/BackupPolicy.js';
 import { BackupWorld } from './testing/backup-world.js';
 
@@ -96,6 +97,15 @@ test('companions: a volume that cannot be frozen fails alone', async () => {
   );
   assert.match(world.result('files'), /^failed: the private copy of files needs/);
   assert.deepEqual([listProblems(world, 'data'), listProblems(world, 'files')], [[], ['failed']]);
+});
+
+test("companions: a backup to the user's target does not depend on a volume with default backups", async () => {
+  const world = await open(FREQUENT, { method: 'freeze', target: BUILT_IN_TARGET });
+  writeAlways(world);
+  await world.pass(6 * MINUTE);
+  assert.match(world.result('data'), /^succeeded: stored the backup \w+ in vault$/);
+  assert.match(await world.backUp(), /^succeeded: stored the backup \w+ in vault$/);
+  assert.equal(world.result('files'), '');
 });
 
 test('companions: if the node is lost between two confirmations, both return from the round before', async () => {

@@ -5,6 +5,7 @@
 import { formatRfc3339 } from '../../../lib/clock.js';
 import { isBeingBackedUp } from '../../../model/volume/activity.js';
 import { volumeAllows } from '../../../model/volume/arbiter.js';
+import { isBuiltIn } from '../../../model/volume/built-in.js';
 import { selectBackupCompanions } from '../../../model/volume/companion-policies.js';
 import type { Volume } from '../../../proto/types.js';
 import { withOperation } from '../../rules/volumes/operation.js';
@@ -13,11 +14,16 @@ import { findBackupRefusal, planBackup, planRequestedBackup } from './backup-pla
 import { listCompanionVolumes } from './nodes.js';
 import { withBackupStatus } from './repository.js';
 
-/** Returns the other volumes that should be backed up with this one. A doubtful volume holds up no other. */
+/**
+ * Returns the other volumes that should be backed up with this one. A doubtful volume holds up no other. Default backups
+ * stay apart from those in a user's target, which must not depend on a holder or wait for a further freeze.
+ */
 export function listBackupCompanions(view: StoreView, volume: Volume, { isRequested = false } = {}): Volume[] {
   const node = view.nodes.get(volume.node_id);
   if (!node) return [];
-  const others = listCompanionVolumes(view, volume).filter((other) => other.node_id === node.id);
+  const others = listCompanionVolumes(view, volume).filter(
+    (other) => other.node_id === node.id && isBuiltIn(other.policy.backup) === isBuiltIn(volume.policy.backup),
+  );
   const isSound = (each: Volume): boolean =>
     !findBackupRefusal(view, each, isRequested ? planRequestedBackup : planBackup);
   if (others.length === 0 || !isSound(volume)) return [];
