@@ -1,7 +1,7 @@
 /**
- * Checks the plan for restoring a stack from a backup set, before any service stops. Three rules protect volumes and
- * host folders: no second database server may start on a directory, and without the user's consent no service may
- * switch to a directory with older data, or go on with a part of its data.
+ * Checks the plan for restoring a stack from a backup set, before any service stops. No second database server may
+ * start on a volume or host folder. Without the user's consent, no service may switch to a directory with older data or
+ * go on with a part of its data, and no folder is replaced to which a service outside the stack writes.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { runInSlices } from '../../../lib/slices.js';
@@ -22,7 +22,7 @@ import { findSharingProblems } from '../../rules/datasets/sharing-problems.js';
 import { withDatasets } from '../../rules/datasets/view.js';
 import type { Store, StoreView } from '../../store/types.js';
 import { listStackServices } from '../deploys/stack.js';
-import { findFolderEntry } from './restore-folders.js';
+import { askAboutOtherWriters, findFolderEntry } from './restore-folders.js';
 import type { StackRestorePlan } from './restore-plan.js';
 
 /** The texts of the questions are among the warnings. Throws VOLUME_HAS_SERVER, and open questions unless it is a dry run. */
@@ -60,9 +60,11 @@ export async function checkRestoreDirectories(
     const code = 'older' in finding && isInSet(finding.mount) ? undefined : getConsentCode(view, finding);
     return code ? createQuestion(code, [finding.spec.name], describeLeftData(moment, finding)) : [];
   });
+  const otherWriters = volumes.flatMap((placement) => askAboutOtherWriters(view, stack, placement));
+  questions.push(...otherWriters);
   if (!dry_run) checkAnswered(questions, decodeConsent(request));
   const warnings = [
-    ...sharingProblems.map(({ text }) => text),
+    ...[...sharingProblems, ...otherWriters].map(({ text }) => text),
     ...findings.map((each) => describeLeftData(moment, each)),
   ];
   return { warnings, questions };

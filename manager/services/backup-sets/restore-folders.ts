@@ -1,14 +1,19 @@
 /** What the restore of a set does about the host folders that it has. Pure. */
 import { posix } from 'node:path';
 import { formatShortList } from '../../../lib/short-list.js';
+import { containsDirectory, listDirectoryMounts, locateMount } from '../../../model/directories/directory.js';
 import { isWithin } from '../../../model/host-paths/binds.js';
+import { STACK_LABEL } from '../../../model/labels.js';
+import { getNodeName } from '../../../model/node/name.js';
+import { createQuestion, type Question } from '../../../model/questions/question.js';
 import { listMountedFolders, findMountedFolder } from '../../../model/volume/host-folder.js';
-import { filterMountedPolicies } from '../../../model/volume/policy.js';
+import { buildFirstSlotTask, filterMountedPolicies } from '../../../model/volume/policy.js';
 import { makeVolumePolicy, makeMount } from '../../../proto/blank.js';
 import type { ProjectMount } from '../../../proto/gen/swarm/v1/ProjectMount.js';
 import type { Mount, Service, SetManifest, SetVolume, StackOperation } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { listStackServices } from '../deploys/stack.js';
+import type { RestoredVolumePlacement } from './plan-volumes.js';
 
 type FolderEntry = Pick<SetVolume, 'name' | 'host_folder'>;
 
@@ -20,6 +25,23 @@ export const findFolderEntry = <Entry extends FolderEntry>(
   entries
     .filter(({ host_folder }) => host_folder && isWithin(path, host_folder.path))
     .sort((a, b) => (b.host_folder?.path.length ?? 0) - (a.host_folder?.path.length ?? 0))[0];
+
+/** Any stack may mount a host folder without a question, so the folder may have data that is not the stack's own. */
+export function askAboutOtherWriters(view: StoreView, stack: string, placement: RestoredVolumePlacement): Question[] {
+  const [folder, node] = [placement.source.host_folder, view.nodes.get(placement.nodeId)];
+  if (!folder || folder.is_read_only || !node) return [];
+  const replaced = locateMount(makeMount({ type: 'bind', source: folder.path }), node);
+  const writesToFolder = ({ id, spec }: Service): boolean =>
+    listDirectoryMounts(buildFirstSlotTask(spec, id)).some(
+      ({ isWritable, expanded }) => isWritable && containsDirectory(replaced, locateMount(expanded, node)),
+    );
+  return [...new Set([...view.tasks.byNode(node.id)].flatMap(({ service_id }) => view.services.get(service_id) ?? []))]
+    .filter((service) => service.spec.labels[STACK_LABEL] !== stack && writesToFolder(service))
+    .map(({ spec: { name } }) => {
+      const text = `${name} writes to the folder ${folder.path} on ${getNodeName(node)} too, and would lose the files that the set lacks`;
+      return createQuestion('FOREIGN_DATA', [name], text);
+    });
+}
 
 /** A volume would tie the readers of a folder to one node, so several of them read it where it is. */
 function isCopied({ volumes, services }: SetManifest, { name, host_folder }: FolderEntry): boolean {
