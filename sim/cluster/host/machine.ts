@@ -116,7 +116,6 @@ export class Machine {
     this.engine = this.#newEngine();
     this.kernel = this.#boot();
     this.databases = agentDatabases();
-    this.disk.repositories.clear();
     this.filesOfTasks.clear();
     this.raftFolder = undefined;
   }
