@@ -50,6 +50,36 @@ test('a set does not start a second server on a volume that another stack has ta
   await assert.rejects(restore(hosts, server('shop')), { code: 'VOLUME_HAS_SERVER' });
 });
 
+test('a restore asks before it replaces a folder to which another stack writes on that node', async () => {
+  const hosts = await Hosts.start();
+  hosts.put('files', ['h1:/srv/data', 'h1:/srv/data/uploads', 'h1:/srv/other']);
+  hosts.put('files', ['h1:/srv/link'], { real_path: '/srv/data' });
+  const restoreFolder = (nodeId: string, request: Partial<RestoreStackRequest> = {}) => {
+    const source = { name: 'folder', host_folder: { path: '/srv/data', is_read_only: false } };
+    const plan = { stack: 'shop', services: [], volumes: [{ source, nodeId } as RestoredVolumePlacement] };
+    return checkRestoreDirectories(hosts.options, request as RestoreStackRequest, plan, new AbortController().signal);
+  };
+  const deploy = async (stack: string, mount: string): Promise<void> => {
+    await hosts.cluster.deploy(`${stack}_app`, mounting([mount], { ...inStack(stack), image: `${stack}:1` }));
+    await hosts.cluster.settle(60_000);
+  };
+  await deploy('shop', '/srv/data');
+  await deploy('reader', '/srv/data:ro');
+  await deploy('neighbor', '/srv/other');
+  assert.deepEqual((await restoreFolder('h1')).questions, []);
+
+  await deploy('inner', '/srv/data/uploads');
+  await deploy('linked', '/srv/link');
+  await assert.rejects(restoreFolder('h1'), { code: 'FOREIGN_DATA', message: /inner_app .*srv\/data on h1/ });
+  const { questions, warnings } = await restoreFolder('h1', { accepted: { values: ['FOREIGN_DATA'] } });
+  assert.deepEqual(questions.flatMap(({ objects }) => objects).sort(), ['inner_app', 'linked_app']);
+  assert.deepEqual(
+    warnings,
+    questions.map(({ text }) => text),
+  );
+  assert.deepEqual((await restoreFolder('h2')).questions, []);
+});
+
 test('a set that lacks a later mount needs consent if the service keeps data outside the set', async () => {
   const uploads = { type: 'volume', source: 'uploads', target: '/data/uploads' } as const;
   const withMounts = (...mounts: MountInput[]): SpecOverrides => ({

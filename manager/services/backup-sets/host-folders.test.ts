@@ -127,24 +127,6 @@ test('a restore asks about a folder only if its node has something there', async
   assert.deepEqual([await findAction('files'), await findAction('missing')], ['replace', 'create']);
 });
 
-test('a restore asks before it replaces a folder to which another stack writes', async () => {
-  const world = await open(DATA, TO_VAULT);
-  await world.sets.backUp();
-  await write(world, 'later');
-  const inStaging = { image: 'other:1', labels: { [STACK_LABEL]: 'staging' } };
-  await world.cluster.deployAll({ staging_reader: mounting([`${DATA}:ro`], inStaging) });
-  await world.pass(MINUTE);
-  assert.deepEqual((await world.sets.beginRestore({ dry_run: true })).questions, []);
-
-  await world.cluster.deployAll({ staging_a: mounting([DATA], inStaging) });
-  await world.pass(MINUTE);
-  await assert.rejects(world.sets.beginRestore(), { code: 'FOREIGN_DATA', message: /staging_a .*shop\/data on h1/ });
-  assert.match(await restore(world, { copy_name: 'try' }), /^succeeded/);
-  assert.equal(read(world), 'later');
-  assert.match(await restore(world, { accepted: { values: ['FOREIGN_DATA'] } }), /^succeeded/);
-  assert.equal(read(world), 'first');
-});
-
 test('written data outside the project makes sets partial, which is a risk with a cure, and no alarm', async () => {
   const world = await open('/srv/media');
   await world.pass(HOUR);
