@@ -51,6 +51,21 @@ test('history excuses: another path of a folder may raise a question only while 
   assert.deepEqual(judge({ commands, faults: [fault('stall-daemon', 60, 110, 'h1')] }), ['needless question']);
 });
 
+test('history excuses: a new stack may raise a question only about one that is still removed', () => {
+  const question =
+    'Error: its new volume b_db starts empty. The data of the former stack a is in a_db on h1. To go on, run swarm with --accept-empty-data';
+  const [removal, deploy] = [
+    command(50, 'stack rm a'),
+    command(100, 'stack deploy b', question, { outcome: 'failed' }),
+  ];
+  const returned = { ...database('x', '', 70), service: 'a_web', env: {}, mounts: [] };
+  assert.deepEqual(judge({ commands: [removal, deploy] }), []);
+  assert.deepEqual(judge({ commands: [deploy] }), ['needless question']);
+  assert.deepEqual(judge({ commands: [removal, deploy], runs: [database('a', ON_H1, 0), returned] }), [
+    'needless question',
+  ]);
+});
+
 test('history excuses: a fault excuses an outage for a minute after its end', () => {
   const faults = [fault('stall-daemon', 100, 102, 'h2')];
   assertDeadline({ faults }, 101, 162);

@@ -49,6 +49,22 @@ function concernsSilentHost(history: History, command: CommandRecord): boolean {
   return host !== '' && listSeparations(history, host).some((separation) => overlaps(separation, lately));
 }
 
+/** The file of a removed stack under another name may be meant to continue that stack. Only the operator knows. */
+function concernsRemovedStack({ commands, runs }: History, command: CommandRecord): boolean {
+  const isRemoved = (stack: string | undefined): boolean => {
+    const removal = commands.findLast(
+      (each) => each.start < command.start && !isRefused(each) && formatCommand(each) === `stack rm ${stack}`,
+    );
+    const since = { start: removal?.end ?? Infinity, end: command.start };
+    const hasReturned = runs.some(
+      ({ service, start }) => service.startsWith(`${stack}_`) && overlaps({ start, end: start }, since),
+    );
+    return removal !== undefined && !hasReturned;
+  };
+  const findings = [...readText(command).matchAll(/starts empty\.(?: The data of the former stack (\S+) )?/g)];
+  return findings.length > 0 && findings.every(([, stack]) => isRemoved(stack));
+}
+
 /** Nothing can start empty while the file has the storage of its first deploy, and no data has gone. */
 export function checkQuestions(history: History): Violation[] {
   const { commands, edits, faults } = history;
@@ -61,7 +77,7 @@ export function checkQuestions(history: History): Violation[] {
   );
   return commands
     .filter((command) => command.start < firstReason && asksForFlag(command, EMPTY_DATA_FLAG))
-    .filter((command) => !concernsSilentHost(history, command))
+    .filter((command) => !concernsSilentHost(history, command) && !concernsRemovedStack(history, command))
     .map((command) => ({
       rule: 'needless question',
       at: command.end,

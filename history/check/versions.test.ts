@@ -26,6 +26,21 @@ test('history check: an older version meets newer data only if the operator has 
   assert.deepEqual(judgeOlderStart(upgrade(100, 2), accept(140)), []);
 });
 
+test('history check: a moving tag may bring an older version, but none that has run before', () => {
+  const stable = (version: number, from: number, more: Partial<ContainerRun> = {}): ContainerRun =>
+    app(version, from, from + 1, {
+      image: `acme/app:stable@sha256:${version}`,
+      env: { SITE: 'blog', VERSION: String(version) },
+      ...more,
+    });
+  const judgeReturn = (version: number): string[] => {
+    const older = stable(version, 150, { exitCode: EXIT_NEWER_DATA });
+    return judge({ runs: [database('a', 'h1:volume/db1', 0), stable(1, 50), stable(3, 101), older] });
+  };
+  assert.deepEqual(judgeReturn(2), []);
+  assert.deepEqual(judgeReturn(1), ['older version']);
+});
+
 test('history check: status offers no way back once the sites have worked for five minutes', () => {
   const judgeOffer = (at: number): string[] =>
     judge({

@@ -52,6 +52,7 @@ function isUnasked({ runs, commands }: History, { stack, key }: Site, run: Conta
   const last = newer.at(-1);
   // The operator has let another service, such as that of a second stack, use this data.
   if (!last || newer.some(({ service }) => service !== run.service)) return false;
+  if (isUnknownImage(runs, run, last)) return false;
   const taken = commands.filter((command) => command.start <= run.start && !isRefused(command));
   const ofStack = taken.filter(({ args }) => args.includes(stack) || args.includes(run.service));
   const upgrade = ofStack.findLast((command) => command.start <= last.start && givesImage(command, last));
@@ -63,6 +64,15 @@ function isUnasked({ runs, commands }: History, { stack, key }: Site, run: Conta
   const since = isRestored ? -Infinity : upgradedAt;
   const isConsent = ({ end, args }: CommandRecord): boolean => end >= since && args.includes('--accept=earlier-image');
   return !ofStack.some(isConsent) && !taken.some((command) => command.start >= since && returnsToEarlierState(command));
+}
+
+/** A tag that moves says nothing of the order of its images, so one that has not run before counts as the next. */
+function isUnknownImage(runs: readonly ContainerRun[], run: ContainerRun, newer: ContainerRun): boolean {
+  const getTag = ({ image }: ContainerRun): string => image.replace(/@.*/, '');
+  const hasRunBefore = runs.some(
+    ({ service, image, start }) => service === run.service && image === run.image && start <= newer.start,
+  );
+  return getTag(run) === getTag(newer) && !hasRunBefore;
 }
 
 const givesImage = ({ args, stackFile = '' }: CommandRecord, { image }: ContainerRun): boolean =>
