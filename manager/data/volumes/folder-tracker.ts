@@ -41,6 +41,11 @@ export class FolderTracker extends KeyedLoop {
       if (this.#isNeeded && !isSame && hasFolders(event.object.spec)) this.enqueue(ONLY_KEY);
     },
     volume: ({ object }) => object.host_folder && this.enqueue(ONLY_KEY),
+    held_repository: (event) => {
+      const { volume_id } = event.action === 'update' ? event.old : event.object;
+      const volume = this.options.store.view.volumes.get(volume_id);
+      if (volume?.host_folder && !volume.in_use) this.enqueue(ONLY_KEY);
+    },
     dataset: () => this.#enqueueIfNeeded(),
     stack_definition: () => this.#enqueueIfNeeded(),
     cluster: () => this.#enqueueIfNeeded(),

@@ -60,6 +60,11 @@ export class VolumeTracker extends KeyedLoop {
       event.action === 'update' &&
       makesDefaultBackups(event.old) !== makesDefaultBackups(event.object) &&
       this.enqueueAll(),
+    held_repository: (event) => {
+      const { volume_id } = event.action === 'update' ? event.old : event.object;
+      const volume = this.options.store.view.volumes.get(volume_id);
+      if (volume && !volume.in_use) this.enqueue(volume.name);
+    },
     stack_revision: ({ action, object }) => (action === 'remove' || object.removal) && this.#enqueueLostVolumes(),
     service_revision: ({ action }) => action === 'remove' && this.#enqueueLostVolumes(),
     removed_object: ({ action, object }) => action === 'remove' && object.service && this.#enqueueLostVolumes(),

@@ -21,6 +21,7 @@ import type { StoreChange, StoreView } from '../../store/types.js';
 import { withDatasets } from '../datasets/view.js';
 import { getClusterLevel, getNodeLevel } from '../objects/levels.js';
 import { findFreeId, formatNodeName } from './find.js';
+import { hasHeldBackup } from './retention.js';
 import { withWriteGap } from './write-gap.js';
 
 type StackFolder = CoveredFolder & { stack: string };
@@ -91,7 +92,7 @@ function computeRecords(view: StoreView, { path, folders, stored, now }: FolderI
     // Tasks that wait for a removed node still have their data there.
     const isAwaited = nodeIds.length === 0 && users.length > 0 && record.in_use;
     if (!backup || !(isAwaited || nodeIds.includes(record.node_id)))
-      return isWorthKeeping(record) ? [{ ...record, in_use: false, stacks: [] }] : [];
+      return isWorthKeeping(record) || hasHeldBackup(view, record) ? [{ ...record, in_use: false, stacks: [] }] : [];
     const residents = users.filter(
       ({ service, nodeIds: ids }) => !isGlobal(service) && ids.every((id) => id === record.node_id),
     );

@@ -24,9 +24,14 @@ export function isWorthKeeping(view: StoreView, volume: Volume, all: readonly Vo
     in_use ||
     (has_data && (hasNode || isAwaited(view, volume) || mayBeUsedAgain(view, volume, all))) ||
     copies.length > 0 ||
-    backup_status.last_good_at !== ''
+    backup_status.last_good_at !== '' ||
+    hasHeldBackup(view, volume)
   );
 }
+
+/** The status names no backup while its holder is removed. That host may join again, with all that is left of the data. */
+export const hasHeldBackup = (view: StoreView, { id, has_data }: Volume): boolean =>
+  has_data && view.heldRepositories.byVolume(id).some(({ last_good }) => last_good);
 
 /** Whether any later service must wait for this data on a removed node, as it would if the node were only down. */
 function isAwaited(view: StoreView, volume: Volume): boolean {

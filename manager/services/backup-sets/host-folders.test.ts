@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import test, { before } from 'node:test';
-import { HOUR, MINUTE } from '../../../lib/clock.js';
+import { DAY, HOUR, MINUTE } from '../../../lib/clock.js';
 import { BACKUP_EXCLUDE_LABEL, BACKUP_INCLUDE_LABEL, STACK_LABEL } from '../../../model/labels.js';
 import { formatFolderRecordName } from '../../../model/volume/host-folder.js';
 import { getCodec } from '../../../proto/messages.js';
+import { makeNode } from '../../../proto/objects.js';
 import type { StackDefinition } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { HostPathSurveyor } from '../../data/host-paths/surveyor.js';
@@ -189,4 +190,20 @@ test('a folder whose record is removed becomes no volume', async () => {
   await world.deploy({ a: '' }, mounting([DATA, 'shop_a'], { backup_opt_out: { stack: true } }));
   await world.pass(MINUTE);
   assert.deepEqual(listRecords(), []);
+});
+
+test("the backups of a removed stack's lost folder outlast the removal of their holder", async () => {
+  const world = await deploy(DATA, {});
+  const { cluster } = world;
+  const subject = formatFolderRecordName(DATA);
+  await write(world, 'first');
+  await world.pass(3 * MINUTE);
+  const holder = cluster.view.nodes.get(world.status(subject).holder_ids[0]!)!;
+  await cluster.remove('shop_a');
+  for (const id of [holder.id, 'h1'])
+    await cluster.change({ action: 'remove', kind: 'node', object: cluster.view.nodes.get(id)! });
+  await world.pass(8 * DAY);
+  await cluster.change({ action: 'create', kind: 'node', object: makeNode({ ...holder, version: {} }) });
+  await world.pass(8 * DAY);
+  assert.deepEqual(world.copies(subject), { [holder.id]: ['first'] });
 });
