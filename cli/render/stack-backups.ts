@@ -14,6 +14,7 @@ import { renderList, type ListColumn } from './list.js';
 import { joinLines } from './escape.js';
 
 function describeSetState(set: BackupSet): string {
+  if (set.is_unreachable) return 'unreachable';
   if (set.suspect) return 'suspect';
   return isPartialSet(set) ? 'partial' : 'good';
 }

@@ -4,6 +4,7 @@ import { limits } from '../../lib/limits.js';
 import type { AppUpgradeSet } from '../../proto/gen/swarm/v1/AppUpgradeSet.js';
 import type { MissingVolume } from '../../proto/gen/swarm/v1/MissingVolume.js';
 import type { Service, StackBackup } from '../../proto/types.js';
+import { isRepositoryReachable, type HeldRepositoryView } from '../volume/held.js';
 
 type UpgradeSetRecord = Pick<StackBackup, 'upgrade_sets'>;
 
@@ -33,14 +34,22 @@ export interface UpgradeSet extends AppUpgradeSet {
   missing: readonly MissingVolume[] | undefined;
 }
 
-/** Returns the set that has the service's image and data from before its last upgrade, if that is still kept. */
+function isSetReachable(view: HeldRepositoryView, { volume_repositories, set_repositories }: AppUpgradeSet): boolean {
+  const isReachable = (id: string): boolean => isRepositoryReachable(view, id);
+  return (
+    volume_repositories.every(isReachable) && (set_repositories.length === 0 || set_repositories.some(isReachable))
+  );
+}
+
+/** Returns the set that has the service's image and data from before its last upgrade, if a restore can read it now. */
 export function findUpgradeSet(
+  view: HeldRepositoryView,
   { app_upgrade: upgrade }: Pick<Service, 'app_upgrade'>,
   record: Pick<StackBackup, 'upgrade_sets' | 'history'> | undefined,
   now: Millis,
 ): UpgradeSet | undefined {
   const set = listRetainedUpgradeSets(record, now).find(({ id }) => id === upgrade?.backup_set);
-  if (!set) return undefined;
+  if (!set || !isSetReachable(view, set)) return undefined;
   const backup = record?.history.find(({ id }) => id === set.id);
   return { ...set, missing: set.is_partial ? backup && [...backup.set.missing_volumes, ...backup.set.uncovered] : [] };
 }

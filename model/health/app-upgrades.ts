@@ -42,7 +42,7 @@ function offerRestore(service: Service, context: HealthContext): UpgradeRestoreO
   // A rollback is the way back then, and gives up no writes.
   if (findCurrentAppUpgrade(service)?.concurrent_images.length) return undefined;
   const stack = service.spec.labels[STACK_LABEL] ?? '';
-  const set = findUpgradeSet(service, view.stackBackups.get(stack), now);
+  const set = findUpgradeSet(view, service, view.stackBackups.get(stack), now);
   if (!set || !failsSinceImageChange(service, context)) return undefined;
   const volumes = [...view.volumes.values()].filter(({ stacks }) => stacks.includes(stack));
   const loss = describeLostWrites(computeBackupAge(volumes, findOldestDataTime(set)), now);

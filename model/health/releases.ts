@@ -11,6 +11,7 @@ import type { WayBack } from '../../proto/gen/swarm/v1/WayBack.js';
 import type { Service, ServiceRevision, StackRevision, Task } from '../../proto/types.js';
 import { describeObstacle } from '../advice/trials.js';
 import { isRevisionHeldAtGate } from '../app-upgrade/state.js';
+import { findUpgradeSet } from '../app-upgrade/sets.js';
 import { adviseOnPausedUpdate, findRollbackScope } from '../convergence/paused.js';
 import { getTaskReason } from '../reasons.js';
 import { isAutomaticRollback } from '../revision/automatic.js';
@@ -57,11 +58,18 @@ export function findPausedUpdate({ service }: ServiceHealth, context: HealthCont
   };
 }
 
+/** A service still names the set before its upgrade when that has expired, or its holder is away. */
+function withoutLostSet(service: Service, { view, now }: HealthContext): Service {
+  const { spec, app_upgrade: upgrade } = service;
+  const set = findUpgradeSet(view, service, view.stackBackups.get(spec.labels[STACK_LABEL] ?? ''), now);
+  return upgrade && !set ? { ...service, app_upgrade: { ...upgrade, backup_set: '' } } : service;
+}
+
 function adviseOnPause(service: Service, context: HealthContext): string {
   const tasks = [...context.view.tasks.byService(service.id)];
   const [scope, toRevision] = [findRollbackScope(service), findExplicitRollbackRevision(service, context)];
   const [advice = adviseCheckingLogs(service), withoutRollback = advice] = [true, false].map((mayRollBack) =>
-    adviseOnPausedUpdate(service, tasks, { toRevision, mayRollBack }),
+    adviseOnPausedUpdate(withoutLostSet(service, context), tasks, { toRevision, mayRollBack }),
   );
   if (!scope || advice === withoutRollback) return advice;
   const trial = tryRollback({ ...scope, revision: scope.stack === '' ? (toRevision ?? 0) : 0 }, context);

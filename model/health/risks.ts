@@ -12,6 +12,8 @@ import { describeMissingBackups, listStackData } from '../stack/backup-coverage.
 import { ADD_STACK_BACKUP_ADVICE } from '../stack/backup.js';
 import { isInProject } from '../stack/folder-coverage.js';
 import { isBuiltIn } from '../volume/built-in.js';
+import { isUnknownRepository, mayHaveLostData } from '../volume/held.js';
+import { createNodeNameLookup } from '../volume/refs.js';
 import { describePlainTraffic } from './encryption.js';
 import type { HealthContext, HealthView } from './problem.js';
 
@@ -24,10 +26,22 @@ export function listRisks(
   return [
     ...describePlainTraffic(view.cluster(), [...view.nodes.values()]),
     ...describeUnprotectedData(view, specs, dataAtRisk),
+    ...describeUnknownBackups(view),
     ...describeNameConflicts(specs, {
       getNetworkName: (id) => view.networks.get(id)?.spec.name ?? id,
       readConfig: ({ config_id }) => view.configs.get(config_id)?.spec.data.toString() ?? '',
     }),
+  ];
+}
+
+function describeUnknownBackups(view: HealthView): string[] {
+  const unknown = [...view.heldRepositories.values()].filter(isUnknownRepository);
+  if (unknown.length === 0 || !mayHaveLostData(view)) return [];
+  const nodeNames = createNodeNameLookup(view);
+  const folders = unknown.map(({ id, node_id }) => `swarm-backups/${id} on ${nodeNames.get(node_id) ?? node_id}`);
+  return [
+    `backups of an unknown owner stay while a node is down or a volume is lost: ${formatShortList(folders)}. ` +
+      'If their stack is missing since a restore of the managers, deploy it again, and the swarm finds them',
   ];
 }
 

@@ -14,6 +14,7 @@ import { isMigration } from '../service/migration.js';
 import { mayStillWrite } from '../task/writing.js';
 import { isBeingRestored, isPromoting } from './activity.js';
 import { computeBackupAge, describeLostWrites, findLatestBackupAge, type BackupAge } from './backup-age.js';
+import { isBackupReachable } from './built-in.js';
 import type { DoubtView } from './doubts.js';
 import { hasSurvivingMajority, listFallbacks } from './fallbacks.js';
 import { formatRecordName } from './host-folder.js';
@@ -93,7 +94,7 @@ function planWholeRestore(
   now: Millis,
 ): LostStack | undefined {
   const status = view.stackBackups.get(stack)?.status;
-  if (!status || status.last_good_at === '') return undefined;
+  if (!status || status.last_good_at === '' || !isBackupReachable(status, view.nodes)) return undefined;
   const takenAt = parseTime(status.last_good_at);
   const lost = candidates.filter(({ volume }) => volume.stacks.includes(stack));
   // An older set would cost more than it mends. A volume's own time is when its part of the set began.
@@ -103,7 +104,11 @@ function planWholeRestore(
       explainLostMajority(volume, view) ?? (isSetAsNew ? findLaterConversion(volume, age, view) : undefined) ?? [],
   );
   const volumes = [...view.volumes.values()].filter(({ stacks, has_data }) => has_data && stacks.includes(stack));
-  const hasBackup = (volume: Volume): boolean => listFallbacks(volume, view).some(({ kind }) => kind === 'backup');
+  // An earlier backup on a former holder is no part of the set.
+  const isBeforeSet = ({ holder_ids, last_good_at }: Volume['backup_status']): boolean =>
+    holder_ids.length > 0 && parseTime(last_good_at) < takenAt - MINUTE;
+  const hasBackup = (volume: Volume): boolean =>
+    !isBeforeSet(volume.backup_status) && listFallbacks(volume, view).some(({ kind }) => kind === 'backup');
   if (reason === undefined || !volumes.every(hasBackup)) return undefined;
   const age = computeBackupAge(volumes, takenAt);
   const lostSpan = Math.max(...volumes.map((volume) => findLastWriteTime(volume, view, now))) - age.savedUntil;

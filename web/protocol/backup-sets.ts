@@ -63,6 +63,8 @@ export interface StoredBackupSet extends Pick<
   isForeign: boolean;
   /** The ids of the volumes that the set lacks. */
   missing: string[];
+  /** The holder of one of its volumes is down, or has lost that backup. */
+  isUnreachable?: boolean;
 }
 
 /** "" selects all stacks. */

@@ -49,6 +49,7 @@ export const backupSetHandlers: CallHandlerMap<BackupSetCalls> = {
           ...{ id, stack, target, time, revision, release, bytes, suspect },
           missing: listMissingNames(contents),
           cluster: cluster_id,
+          ...(contents.is_unreachable && { isUnreachable: true }),
           isForeign: cluster_id !== ownCluster.id,
         })),
       errors: warnings,

@@ -15,6 +15,8 @@ import { buildServiceUpdate } from '../../rules/specs/service-writes.js';
 import { computeUpgradeCoverage } from '../../rules/specs/upgrade-coverage.js';
 import type { ReconcileContext } from '../../rules/tasks/plan.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
+import { listSetDestinations, listVolumeRepositories } from '../backup-sets/catalog.js';
+import { listBackupSetVolumes } from '../backup-sets/contents.js';
 import { beginStackOperation, getStackRecord, writeStackRecord } from '../backup-sets/record.js';
 import { listStackServices } from '../deploys/stack.js';
 import { listHeldUpgrades, type HeldUpgrade } from './held.js';
@@ -99,7 +101,16 @@ function concludeGate(
   if (failure !== undefined) return upgrade.fail(`the backup before the upgrade ${failure}${advice}`);
   if (awaitsRehearsal(upgrade.gate)) return upgrade.writeGate({ ...upgrade.gate, phase: 'rehearsing' });
   const { id, time, target } = backup.set;
-  const set = { id, time, target, is_partial: isPartialSet(backup.set) };
+  const set = {
+    id,
+    time,
+    target,
+    is_partial: isPartialSet(backup.set),
+    volume_repositories: listVolumeRepositories(view, backup.set, listBackupSetVolumes(view, record.id)),
+    set_repositories: (isBuiltIn(backup.set) ? listSetDestinations(view, backup.set) : []).flatMap(
+      ({ held }) => held?.id ?? [],
+    ),
+  };
   const upgrade_sets = addUpgradeSet(record, set, listStackServices(view, record.id), now);
   return [
     writeStackRecord(view, { ...record, upgrade_sets }),

@@ -3,6 +3,7 @@ import test from 'node:test';
 import { swarmError } from '../../../lib/errors.js';
 import { describeUpgradeBackup } from '../../../model/app-upgrade/text.js';
 import { specOf } from '../../testing/volume-cluster.js';
+import { AutoUpdater } from '../auto-update/auto-update.js';
 import { prepareVirtualTime } from '../backup-sets/testing/set-world.js';
 import { APP, createAppSpec, UpgradeWorld } from './testing/upgrade-world.js';
 
@@ -61,4 +62,31 @@ test('default backups: a failed set neither holds a stateless service, nor makes
     await world.deploy([database, createWeb(version)]);
     assert.deepEqual([world.revision.state, world.listRunning('shop_web')], ['succeeded', [`app:${version}`]]);
   }
+});
+
+test('default backups: the set before an upgrade is not offered while its holder is away', async () => {
+  const world = await UpgradeWorld.open([createApp('1')]);
+  await world.deploy([createApp('2-broken')]);
+  const [holder = ''] = world.cluster.volume(APP).backup_status.holder_ids;
+  const isOffered = (): boolean => world.listTroubles().some(({ advice }) => advice.includes('restore --set'));
+  assert.equal(isOffered(), true);
+  await world.cluster.setDown(holder);
+  assert.equal(isOffered(), false);
+  await world.cluster.setUp(holder);
+  assert.equal(isOffered(), true);
+});
+
+test('default backups: where no set can exist, x-auto-update leaves the upgrade to a user', async () => {
+  const pin = (digit: string): string => `sha256:${digit.repeat(64)}`;
+  const settings = { stack_backup: null, backup_opt_out: { stack: true }, auto_update: '* * * * *' };
+  const world = await UpgradeWorld.open([createAppSpec(`1@${pin('1')}`, settings)]);
+  new AutoUpdater({
+    ...world.cluster.options,
+    previewQuestions: (spec) => Promise.resolve(world.listQuestions([spec])),
+    registry: { distribution: () => Promise.resolve({ digest: pin('2'), platforms: [] }) },
+    peekDigest: () => Promise.resolve(undefined),
+  }).start();
+  await world.pass();
+  assert.deepEqual(world.listRunning(), [`app:1@${pin('1')}`]);
+  assert.match(world.service.auto_update_status?.problem ?? '', /needs your consent.*no backup set comes first/);
 });

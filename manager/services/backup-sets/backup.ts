@@ -19,7 +19,7 @@ import { runWithTimeout } from '../../../lib/timeout.js';
 import { listRetainedUpgradeSets } from '../../../model/app-upgrade/sets.js';
 import { isRevisionHeldAtGate } from '../../../model/app-upgrade/state.js';
 import { isRevisionInProgress } from '../../../model/revision/stack-history.js';
-import { formatBackupSetRepositoryId, getBackupSetRetention } from '../../../model/stack/backup.js';
+import { getBackupSetRetention } from '../../../model/stack/backup.js';
 import { listUncoveredData } from '../../../model/stack/folder-coverage.js';
 import { lacksVolumes, formatMissingVolumes, isPartialSet } from '../../../model/stack/partial-set.js';
 import { isDefaultBackup } from '../../../model/volume/activity.js';
@@ -34,12 +34,13 @@ import type {
   BackupStatus,
   SetManifest,
   SetVolume,
+  StackBackup,
   StackRevision,
   Volume,
   VolumeOperation,
 } from '../../../proto/types.js';
 import { withBackupSetPolicy, canBackUp, getBackupTimeout } from '../../data/backups/backup-plan.js';
-import { listCurrentHolders } from '../../data/backups/built-in/records.js';
+import { findActiveSkip } from '../../data/backups/built-in/skips.js';
 import { resolveAnyTarget } from '../../data/backups/built-in/target.js';
 import {
   checkRepository,
@@ -59,7 +60,13 @@ import { reconcileFolderRecords } from '../../rules/volumes/folder-records.js';
 import { buildVolumeUpdate, withOperation } from '../../rules/volumes/operation.js';
 import { listStackServices } from '../deploys/stack.js';
 import { collectImages, packArtifacts } from './artifacts.js';
-import { getBackupSetRepository, listBackupSetsInRepository, listSetDestinations, toBackupSetTags } from './catalog.js';
+import {
+  getBackupSetRepository,
+  listBackupSetsInRepository,
+  listSetDestinations,
+  listVolumeRepositories,
+  toBackupSetTags,
+} from './catalog.js';
 import {
   collectObjects,
   toBackupSetVolume,
@@ -180,9 +187,10 @@ async function startVolumeBackups(execution: StackOperationRun): Promise<BackupS
       const { sound: setVolumes, missing } = planBackupSetVolumes(view, stack);
       if (isBuiltIn(set) && setVolumes.some((volume) => lacksRepository(view, volume))) return {};
       const volumes = setVolumes.map((volume) => toBackupSetVolume(view, volume));
+      const { partial_set, status } = execution.record;
       const previous =
-        automatic && missing.length === 0 && isAsInLastSet(execution, volumes)
-          ? keptSets.find((kept) => kept.id === execution.record.status.last_snapshot)
+        automatic && isAsInLastSet(execution, volumes, missing)
+          ? keptSets.find((kept) => kept.id === (missing.length > 0 ? partial_set?.id : status.last_snapshot))
           : undefined;
       const input = {
         id,
@@ -217,20 +225,31 @@ async function startVolumeBackups(execution: StackOperationRun): Promise<BackupS
 const isChangingServices = (revision: StackRevision): boolean =>
   isRevisionInProgress(revision) && !isRevisionHeldAtGate(revision);
 
-/** Whether everything but the volumes' data is as in the last good set. */
-function isAsInLastSet({ view, stack, record: { status } }: StackOperationRun, volumes: readonly SetVolume[]): boolean {
+/** Whether everything but the volumes' data is as in the last set. That may lack only volumes that are skipped. */
+function isAsInLastSet(
+  { view, stack, record: { status } }: StackOperationRun,
+  volumes: readonly SetVolume[],
+  missing: BackupSet['missing_volumes'],
+): boolean {
   if (status.content_id === '' || status.suspect || status.damage !== '') return false;
-  if (status.holder_ids.join() !== listCurrentHolders(view, formatBackupSetRepositoryId(stack)).join()) return false;
-  return status.content_id === computeSetContentId(view, stack, volumes);
+  const isSkipped = ({ id }: { id: string }): boolean => {
+    const volume = view.volumes.get(id);
+    return volume !== undefined && findActiveSkip(volume) !== undefined;
+  };
+  return missing.every(isSkipped) && status.content_id === computeSetContentId(view, stack, volumes, missing);
 }
 
-/** Lets the last good set count as one of now. Returns the message for the user. */
+/** Lets the last set count as one of now. Returns the message for the user. */
 async function keepPreviousSet(
   execution: StackOperationRun,
   { previous_set, moment, warnings }: VolumeOperation,
 ): Promise<string> {
+  const renew = ({ status, partial_set }: StackBackup): Partial<StackBackup> =>
+    partial_set?.id === previous_set
+      ? { status: { ...status, failure: '', given_up: '' }, partial_set: { ...partial_set, time: moment } }
+      : { status: withUnchangedData(status, parseTime(moment)) };
   await execution.advance(() => ({
-    record: { status: withUnchangedData(execution.record.status, parseTime(moment)) },
+    record: renew(execution.record),
     operation: { set: { ...execution.operation.set, id: previous_set }, warnings },
   }));
   await checkRepositoryIfDue(execution);
@@ -244,7 +263,8 @@ function findInconsistency(execution: StackOperationRun, result: VolumeOperation
   const planned = [...volumes, ...set.missing_volumes];
   const added = listBackupSetVolumes(view, stack).find((volume) => !planned.some(({ id }) => id === volume.id));
   if (added) return `the volume ${formatRecordName(added)} has got its first data meanwhile`;
-  if (result?.round === 'unchanged' && !isAsInLastSet(execution, volumes)) return 'the stack has changed meanwhile';
+  if (result?.round === 'unchanged' && !isAsInLastSet(execution, volumes, set.missing_volumes))
+    return 'the stack has changed meanwhile';
   // Check whether the stack's services were changed after the data was captured, since their code may then not match
   // the data. The capture time is `result.moment`, or the beginning of the backup if it includes a database dump.
   const hasDump = volumes.some(({ policy }) => policy.backup?.method === 'dump');
@@ -284,7 +304,8 @@ async function storeSet(
     release: chosenVersions.revision?.name ?? '',
   };
   const objects = collectObjects(view, stack, chosenVersions.services);
-  const contentId = computeSetContentId(view, stack, volumes);
+  const contentId = computeSetContentId(view, stack, listOwnVolumes({ set, volumes }), set.missing_volumes);
+  const volumeRepositories = listVolumeRepositories(view, set, volumes);
   const { images, warnings } = await collectImages(execution, objects.services, progress);
   const manifest = { ...objects, set, volumes, images, feature_level: getClusterLevel(view) };
   const [key] = resolveAnyTarget(view, set.target).recovery_keys;
@@ -303,7 +324,11 @@ async function storeSet(
       clock,
       createBackupTimeLimit('backup', getBackupTimeout(policy), execution.signal),
       async (signal) => {
-        const tags = { node: formatNodeName(view, nodeId), generation: 0, set: toBackupSetTags(set) };
+        const tags = {
+          node: formatNodeName(view, nodeId),
+          generation: 0,
+          set: toBackupSetTags(set, volumeRepositories),
+        };
         const request = {
           ...tags,
           repository,
@@ -332,10 +357,11 @@ async function storeSet(
   const [summary, moment] = [{ snapshot: set.id, bytes: set.bytes }, parseTime(set.time)];
   const withResult = (status: BackupStatus): BackupStatus => {
     if (set.suspect) return withSuspectBackup(status, summary, moment);
-    if (lacksVolumes(set)) return { ...status, failure: '', given_up: '', suspect: null, content_id: '' };
     // A set that lacks an image must not keep later sets from being made.
+    const content_id = warnings.length > 0 ? '' : contentId;
+    if (lacksVolumes(set)) return { ...status, failure: '', given_up: '', suspect: null, content_id };
     const holder_ids = repositories.flatMap(({ held }) => held?.nodeId ?? []).sort();
-    return { ...withGoodBackup(status, summary, moment, warnings.length > 0 ? '' : contentId), holder_ids };
+    return { ...withGoodBackup(status, summary, moment, content_id), holder_ids };
   };
   await execution.advance(() => ({
     record: { status: withResult(execution.record.status), partial_set: lacksVolumes(set) ? set : null },

@@ -18,6 +18,7 @@ import {
 } from '../../../model/stack/backup.js';
 import { isBuiltIn } from '../../../model/volume/built-in.js';
 import type { ResticRepository, BackupSetTags } from '../../../model/volume/calls/backup.js';
+import { isRepositoryReachable } from '../../../model/volume/held.js';
 import type { ListBackupSetsRequest } from '../../../proto/gen/swarm/v1/ListBackupSetsRequest.js';
 import type { ListBackupSetsResponse } from '../../../proto/gen/swarm/v1/ListBackupSetsResponse.js';
 import type { BackupSet, BackupTarget } from '../../../proto/types.js';
@@ -47,19 +48,28 @@ export const listSetDestinations = (view: StoreView, set: BackupSet): ResticRepo
       )
     : [getBackupSetRepository(view, set)];
 
-export const toBackupSetTags = ({
-  id,
-  stack,
-  time,
-  revision,
-  release,
-  bytes,
-  ancestors,
-  fork_times,
-  missing_volumes,
-  uncovered,
-  base_sets,
-}: BackupSet): BackupSetTags => ({
+/** Returns the ids of the held repositories with the volumes' latest backups. That of a lost one matches no record. */
+export const listVolumeRepositories = (view: StoreView, set: BackupSet, volumes: readonly { id: string }[]): string[] =>
+  (isBuiltIn(set) ? volumes : [])
+    .filter(({ id }) => !set.missing_volumes.some((missing) => missing.id === id))
+    .map(({ id }) => listCurrentRepositories(view, id)[0]?.id ?? 'lost');
+
+export const toBackupSetTags = (
+  {
+    id,
+    stack,
+    time,
+    revision,
+    release,
+    bytes,
+    ancestors,
+    fork_times,
+    missing_volumes,
+    uncovered,
+    base_sets,
+  }: BackupSet,
+  volumeRepositories: readonly string[] = [],
+): BackupSetTags => ({
   ...{ id, stack, time, release },
   revision: String(revision),
   bytes: String(bytes),
@@ -72,6 +82,7 @@ export const toBackupSetTags = ({
     uncovered: uncovered.map((data) => Buffer.from(data.id).toString('base64url')).join('+'),
   }),
   ...(base_sets.length > 0 && { bases: base_sets.join('+') }),
+  ...(volumeRepositories.length > 0 && { held: volumeRepositories.join('+') }),
 });
 
 const parseCountTag = (tag = ''): number => (/^\d{1,15}$/.test(tag) ? Number(tag) : 0);
@@ -95,7 +106,10 @@ const parseForkTimes = (tag: string): BackupSet['fork_times'] =>
 export async function listBackupSetsInRepository(
   { callNode, nodeId, signal }: RepositoryCaller,
   repository: ResticRepository,
-  { isForBackup = false } = {},
+  {
+    isForBackup = false,
+    isReachable = () => true,
+  }: { isForBackup?: boolean; isReachable?: (id: string) => boolean } = {},
 ): Promise<BackupSet[]> {
   const { backups } = await callNode(nodeId, 'backup-list', { repository, withSuspect: true, isForBackup }, { signal });
   const location = {
@@ -124,6 +138,7 @@ export async function listBackupSetsInRepository(
         .map((id) => ({ id, reason: '', backup_time: '', is_skipped: false })),
       uncovered: parseUncoveredTag(tags['uncovered']),
       base_sets: (tags['bases'] ?? '').split('+').filter(Boolean),
+      is_unreachable: !(tags['held']?.split('+') ?? []).every(isReachable),
     };
   });
 }
@@ -143,13 +158,17 @@ export async function listBackupSets(
       if (isRequested(parseBackupSetRepositoryId(name.volumeId))) repositories.push({ ...name, target });
   const warnings: string[] = [];
   const setsByRepository = await mapConcurrently(repositories, limits.backup_lists_max, (repository) =>
-    listBackupSetsInRepository(caller, repository).catch((error: unknown) => {
-      signal.throwIfAborted();
-      // The target's index may still list the folder of an old cluster that a user has deleted.
-      if (!hasCode(error, 'REPOSITORY_MISSING'))
-        warnings.push(`cannot read the backup sets of the cluster ${repository.clusterId}: ${getErrorMessage(error)}`);
-      return [];
-    }),
+    listBackupSetsInRepository(caller, repository, { isReachable: (id) => isRepositoryReachable(view, id) }).catch(
+      (error: unknown) => {
+        signal.throwIfAborted();
+        // The target's index may still list the folder of an old cluster that a user has deleted.
+        if (!hasCode(error, 'REPOSITORY_MISSING'))
+          warnings.push(
+            `cannot read the backup sets of the cluster ${repository.clusterId}: ${getErrorMessage(error)}`,
+          );
+        return [];
+      },
+    ),
   );
   // Remove duplicates: a new leader may have stored a set a second time.
   const sets = new Map(setsByRepository.flat().map((set) => [`${set.cluster_id} ${set.id}`, set]));

@@ -217,6 +217,24 @@ test('a volume that cannot be frozen is skipped with its reason, and tried ever 
   assert.equal(world.status('shop_b').skip, null);
 });
 
+test('a stack with a skipped volume stores no set while nothing changes', async () => {
+  const world = await DefaultWorld.open({ a: 'h1', b: 'h1' });
+  world.nodes.before = (name, request) => {
+    if (name === 'freeze-refresh' && JSON.stringify(request).includes('shop_b'))
+      throw swarmError('FREEZE_UNSUPPORTED', { name: 'shop_b', why: 'it has cgroups of its own' });
+  };
+  await world.write('first');
+  await world.pass(2 * HOUR);
+  const { retry_at } = world.status('shop_b').skip!;
+  await world.sets.until(() => !['', retry_at].includes(world.status('shop_b').skip!.retry_at));
+  await world.pass(MINUTE);
+  const stores = countCalls(world, 'backup-store');
+  await world.pass(HOUR);
+  assert.deepEqual([countCalls(world, 'backup-store'), world.problems()], [stores, []]);
+  await world.turns('second');
+  assert.deepEqual([countCalls(world, 'backup-store'), world.copies().h2?.at(-1)], [stores + 2, 'second']);
+});
+
 test('writers whose freeze keeps running out are soon left alone', async () => {
   const world = await DefaultWorld.open();
   world.nodes.freezer.onFrozen = () => {

@@ -284,7 +284,7 @@ test('a folder that returns does not displace the later backups on its holder, a
   await world.turns('second');
   for (const [key, snapshots] of disk) world.nodes.repositories.set(key, snapshots);
   await world.pass(17 * MINUTE);
-  assert.deepEqual([world.copies(), world.nodes.repositories.size], [{ h2: ['second'] }, 4]);
+  assert.deepEqual([world.copies().h2?.sort(), world.status().last_bytes], [['first', 'second'], 'second'.length]);
   await world.passWithoutSets(7 * DAY + 2 * HOUR);
   assert.deepEqual([world.nodes.repositories.size, world.cluster.view.heldRepositories.size], [2, 2]);
 });

@@ -37,7 +37,7 @@ function askAboutEarlierImage({ view, now }: StoreMoment, spec: ServiceSpec, pro
   const later = findLaterVersion(view, spec, specs, proposal.isRollback && proposal.deploy !== undefined);
   if (!later) return [];
   const stack = spec.labels[STACK_LABEL] ?? '';
-  const set = findUpgradeSet({ app_upgrade: later.upgrade }, view.stackBackups.get(stack), now);
+  const set = findUpgradeSet(view, { app_upgrade: later.upgrade }, view.stackBackups.get(stack), now);
   const advice = set ? adviseOnUpgradeSet(stack, set) : EXEMPTION_ADVICE;
   return [createQuestion('EARLIER_IMAGE', [spec.name], `${spec.name}: ${later.risk}. ${advice}`)];
 }

@@ -40,9 +40,10 @@ export function StoredBackupSets({ stack, version = '' }: { stack: string; versi
   );
 }
 
-const renderSetTime = ({ time, suspect, missing }: StoredBackupSet) => (
+const renderSetTime = ({ time, suspect, missing, isUnreachable }: StoredBackupSet) => (
   <span class="row">
     <AbsoluteTime time={time} />
+    {isUnreachable && <StatusBadge tone="warn" word="Unreachable" />}
     {suspect && <StatusBadge tone="warn" word="Suspect" />}
     {missing.length > 0 && <StatusBadge tone="warn" word="Partial" />}
   </span>

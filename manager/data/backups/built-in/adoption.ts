@@ -6,7 +6,7 @@ import type { Millis } from '../../../../lib/clock.js';
 import { getNodeName } from '../../../../model/node/name.js';
 import type { HeldRepository, Node } from '../../../../proto/types.js';
 import type { StoreChange, StoreView } from '../../../store/types.js';
-import { buildSubjectWrites, getLastGoodTime, NO_SUBJECT, toDiscarded, toRetired } from './records.js';
+import { buildRecordWrites, listCurrentHolders, NO_SUBJECT, toRetired } from './records.js';
 
 /** A holder that is only down may return with the folder, so a clone of its disk under another name does not count. */
 export function mayAdopt(view: StoreView, node: Node, { node_id }: HeldRepository): boolean {
@@ -17,18 +17,11 @@ export function mayAdopt(view: StoreView, node: Node, { node_id }: HeldRepositor
   return holder.status.has_left || getHostName(holder) === getHostName(node);
 }
 
-/** A subject has one repository on a node. Of two, the one with the earlier backups expires like an unknown folder. */
+/** A subject has one current repository on a node, so one that joins it there is retired. */
 export function planAdoption(view: StoreView, nodeId: string, id: string, now: Millis): StoreChange[] {
   const [node, record] = [view.nodes.get(nodeId), view.heldRepositories.get(id)];
   if (!node || !record || !mayAdopt(view, node, record)) return [];
-  const subject = record.volume_id;
   const adopted = { ...record, node_id: nodeId };
-  const records = view.heldRepositories.byVolume(subject).map((each) => (each.id === id ? adopted : each));
-  const rival = records.find((each) => subject !== NO_SUBJECT && each !== adopted && each.node_id === nodeId);
-  const superseded = rival && (getLastGoodTime(rival) < getLastGoodTime(adopted) ? rival : adopted);
-  return buildSubjectWrites(
-    view,
-    subject,
-    records.map((each) => (each === superseded ? toRetired(toDiscarded(each), now) : each)),
-  );
+  const hasRival = record.volume_id !== NO_SUBJECT && listCurrentHolders(view, record.volume_id).includes(nodeId);
+  return buildRecordWrites(view, record, hasRival ? toRetired(adopted, now) : adopted);
 }

@@ -13,7 +13,7 @@ import { formatNodeName } from '../../../rules/volumes/find.js';
 import type { Store } from '../../../store/types.js';
 import { isNodeUp } from '../nodes.js';
 import { supportsDefaultBackups } from './holders.js';
-import { buildSubjectWrites, isHeld, isHolderUp, NO_SUBJECT, toDiscarded } from './records.js';
+import { buildSubjectWrites, hasLastGoodBackup, isHeld, isHolderUp, NO_SUBJECT, toDiscarded } from './records.js';
 import { isBuiltInRepository, toHeldRepository } from './target.js';
 
 interface BuiltInCall {
@@ -93,13 +93,16 @@ function send<Name extends NodeCallName>(
   });
 }
 
-/** Returns those with backups, the current ones first. */
+/** Returns those with backups, the current ones first, and the damaged ones last. */
 function listRecords({ store: { view } }: BuiltInCall, { clusterId, volumeId }: ResticRepository): HeldRepository[] {
   if (clusterId !== view.cluster()?.id) return [];
   return view.heldRepositories
     .byVolume(volumeId)
     .filter(isHeld)
-    .sort((a, b) => Number(a.retired_at !== '') - Number(b.retired_at !== ''));
+    .sort(
+      (a, b) =>
+        Number(a.retired_at !== '') - Number(b.retired_at !== '') || Number(a.is_damaged) - Number(b.is_damaged),
+    );
 }
 
 /** Throws REPOSITORY_MISSING or HOLDER_AWAY if there is none. */
@@ -114,7 +117,7 @@ function requireReachableRecords(call: BuiltInCall, repository: ResticRepository
 
 /**
  * Returns the backups of all repositories whose holders are not down. Any failure among those fails the list, or a
- * restore would silently take an older backup.
+ * restore would silently take an older backup. A damaged repository does not count once a later backup is elsewhere.
  */
 async function listBackups(
   call: BuiltInCall,
@@ -131,7 +134,9 @@ async function listBackups(
       const answer = await send(call, 'backup-list', { ...request, repository: toHeldRepository(view, record) });
       result = { ...result, ...answer, backups: [...answer.backups, ...result.backups] };
     } catch (error) {
-      const isDispensable = request.isForBackup === true && record.retired_at !== '' && error instanceof SwarmError;
+      const isReplaced = record.is_damaged && !hasLastGoodBackup(view, record);
+      const isDispensable =
+        (request.isForBackup === true || isReplaced) && record.retired_at !== '' && error instanceof SwarmError;
       if (!isDispensable || call.options.signal.aborted) throw error;
     }
   }

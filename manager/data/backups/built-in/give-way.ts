@@ -4,7 +4,7 @@ import type { StoredBackup } from '../../../../model/volume/calls/backup.js';
 import type { HeldRepository } from '../../../../proto/types.js';
 import { formatNodeName } from '../../../rules/volumes/find.js';
 import { chooseNodeToReadTarget } from '../nodes.js';
-import type { HolderCaller } from './measure.js';
+import { listHeldBackups, type HolderCaller } from './list.js';
 import { buildRecordWrites, findSubjectStatus, isHolderUp, toDiscarded } from './records.js';
 import { buildSkip } from './skips.js';
 import { toHeldRepository } from './target.js';
@@ -21,7 +21,8 @@ export async function giveWay(
 ): Promise<boolean> {
   const { dispensable, needed } = orderForGivingWay(caller.store.view, nodeId);
   if (dispensable[0]) return discard(caller, dispensable[0]);
-  for (const record of needed) if (await forgetOlderBackups(caller, record)) return true;
+  // A prune could destroy what a damaged repository still has.
+  for (const record of needed) if (!record.is_damaged && (await forgetOlderBackups(caller, record))) return true;
   if (!isDiskFilling || !needed[0]) return false;
   const holder = formatNodeName(caller.store.view, nodeId);
   return discard(
@@ -47,7 +48,7 @@ async function forgetOlderBackups(caller: HolderCaller, record: HeldRepository):
   const { view } = caller.store;
   const upgradeSets = view.stackBackups.get(record.stack)?.upgrade_sets.map(({ id }) => id) ?? [];
   const precedesUpgrade = ({ set }: StoredBackup): number => Number(upgradeSets.includes(set?.id ?? ''));
-  const backups = await listBackups(caller, record);
+  const backups = await listHeldBackups(caller, record);
   const named = findSubjectStatus(view, record.volume_id)?.last_snapshot;
   const lastGood = backups.findLast(({ suspect }) => !suspect);
   const older = backups
@@ -73,22 +74,19 @@ async function forgetOlderBackups(caller: HolderCaller, record: HeldRepository):
 async function forgetSets(caller: HolderCaller, stack: string, ids: readonly (string | undefined)[]): Promise<void> {
   const { view } = caller.store;
   const lastGood = view.stackBackups.get(stack)?.status.last_snapshot;
+  await caller.store.update(() => {
+    const record = view.stackBackups.get(stack);
+    const upgrade_sets = record?.upgrade_sets.filter(({ id }) => !ids.includes(id)) ?? [];
+    if (!record || upgrade_sets.length === record.upgrade_sets.length) return [];
+    return [{ action: 'update', kind: 'stack_backup', object: { ...record, upgrade_sets } }];
+  });
   for (const record of view.heldRepositories.byVolume(formatBackupSetRepositoryId(stack))) {
-    if (!record.is_created || !isHolderUp(view, record)) continue;
-    const sets = (await listBackups(caller, record)).filter(
+    if (!record.is_created || record.is_damaged || !isHolderUp(view, record)) continue;
+    const sets = (await listHeldBackups(caller, record)).filter(
       ({ set }) => set && set.id !== lastGood && ids.includes(set.id),
     );
     if (sets.length > 0) await forget(caller, record, sets);
   }
-}
-
-/** restic runs on a manager, which has all keys anyway. The holder must not get the password. */
-async function listBackups(
-  { store: { view }, callNode, signal }: HolderCaller,
-  record: HeldRepository,
-): Promise<StoredBackup[]> {
-  const request = { repository: toHeldRepository(view, record), withSuspect: true, isOnlyHeld: true };
-  return (await callNode(chooseNodeToReadTarget(view).id, 'backup-list', request, { signal })).backups;
 }
 
 async function forget(

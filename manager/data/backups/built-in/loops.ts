@@ -13,7 +13,8 @@ import { isNodeUp } from '../nodes.js';
 import { mayAdopt } from './adoption.js';
 import { giveWay } from './give-way.js';
 import { supportsDefaultBackups } from './holders.js';
-import { measureHolder, type HolderCaller } from './measure.js';
+import type { HolderCaller } from './list.js';
+import { measureHolder } from './measure.js';
 import { findSubjectStatus, isHolderUp, NO_HOLDER } from './records.js';
 import { isDiscarded, planUpkeep } from './upkeep.js';
 
@@ -107,12 +108,18 @@ export class HolderLoop extends KeyedLoop<HolderLoopOptions> {
     this.enqueueEach(view.nodes.values(), ({ id }) => this.#mayHaveFolders(id) && this.enqueue(id));
   }
 
-  /** Whether the node may have brought repositories back, whose records name another holder or none. */
+  /** Whether the node may have brought repositories back, whose records name another holder or none, or are lost. */
   #mayHaveFolders(nodeId: string): boolean {
     const { view } = this.options.store;
     const node = view.nodes.get(nodeId);
     if (!node || !supportsDefaultBackups(node)) return false;
+    if (this.#mayLackRecords && !this.#measuredAt.has(nodeId)) return true;
     return Iterator.from(view.heldRepositories.values()).some((record) => mayAdopt(view, node, record));
+  }
+
+  /** Managers that have continued from a backup know no repository that was begun after it. */
+  get #mayLackRecords(): boolean {
+    return Boolean(this.options.store.view.cluster()?.recovered_at);
   }
 
   async #tend(caller: HolderCaller, nodeId: string): Promise<void> {
@@ -144,8 +151,10 @@ export class HolderLoop extends KeyedLoop<HolderLoopOptions> {
   }
 
   protected enqueueAll(): void {
-    const { heldRepositories } = this.options.store.view;
+    const { heldRepositories, nodes } = this.options.store.view;
     for (const { node_id } of heldRepositories.values()) this.enqueueAfter(node_id, SAMPLE_INTERVAL);
+    this.#measuredAt.clear();
+    if (this.#mayLackRecords) this.enqueueEach(nodes.values(), ({ id }) => this.enqueue(id));
     if (heldRepositories.size > 0) this.enqueue(NO_HOLDER);
   }
 
@@ -156,11 +165,14 @@ export class HolderLoop extends KeyedLoop<HolderLoopOptions> {
         object.node_id,
         object.is_full || isDiscarded(object) || object.node_id === NO_HOLDER ? 0 : SAMPLE_INTERVAL,
       ),
+    cluster: (event) =>
+      event.action === 'update' && event.old.recovered_at !== event.object.recovered_at && this.enqueueAll(),
     node: (event) => {
       const { id, status } = event.object;
       const { heldRepositories } = this.options.store.view;
       const old = event.action === 'update' ? event.old.status : undefined;
-      if (heldRepositories.size === 0 || (old?.state === status.state && old.has_left === status.has_left)) return;
+      if (heldRepositories.size === 0 && !this.#mayLackRecords) return;
+      if (old?.state === status.state && old.has_left === status.has_left) return;
       this.#measuredAt.delete(id);
       this.enqueue(id);
       if (status.state === 'down' && heldRepositories.byNode(id).length > 0) this.enqueue(NO_HOLDER);

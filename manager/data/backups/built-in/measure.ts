@@ -1,37 +1,32 @@
 /** Asks a holder what it has, and brings its records in line with the answer. */
-import { formatRfc3339, type Clock } from '../../../../lib/clock.js';
+import { formatRfc3339 } from '../../../../lib/clock.js';
 import { limits } from '../../../../lib/limits.js';
 import { runWithTimeout } from '../../../../lib/timeout.js';
 import type { BackupBudget } from '../../../../model/volume/calls/holder.js';
+import { isUnknownRepository } from '../../../../model/volume/held.js';
 import { makeHeldRepository } from '../../../../proto/stack-backup-objects.js';
-import type { CallNode } from '../../../access/tunnels/node-calls.js';
 import { fitTransaction } from '../../../store/transaction.js';
-import type { Store, StoreChange } from '../../../store/types.js';
+import type { StoreChange } from '../../../store/types.js';
 import { planAdoption } from './adoption.js';
+import { identifyFolders } from './identify.js';
+import type { HolderCaller } from './list.js';
 import { buildRecordWrites, NO_SUBJECT, toAbsent } from './records.js';
-
-export interface HolderCaller {
-  store: Store;
-  callNode: CallNode;
-  clock: Clock;
-  signal: AbortSignal;
-}
 
 /** A size that has changed by less is not worth a write. */
 const SIZE_TOLERANCE = 0.05;
 
 /** Throws the errors of the call. */
-export async function measureHolder(
-  { store, callNode, clock, signal }: HolderCaller,
-  nodeId: string,
-): Promise<BackupBudget> {
+export async function measureHolder(caller: HolderCaller, nodeId: string): Promise<BackupBudget> {
+  const { store, callNode, clock, signal } = caller;
   // A repository that is created during the call is not lost, and one that is removed during it is not unknown.
   const before = store.view.heldRepositories.byNode(nodeId);
   const { repositories, budget } = await runWithTimeout(clock, { ms: limits.holder_answer_ms, signal }, (timeout) =>
     callNode(nodeId, 'holder-measure', {}, { signal: timeout }),
   );
   const sizes = new Map(repositories.map(({ id, bytes }) => [id, bytes]));
-  for (const { id } of before.filter((record) => record.is_created && !sizes.has(record.id)))
+  for (const { id } of before.filter(
+    (record) => (record.is_created || isUnknownRepository(record)) && !sizes.has(record.id),
+  ))
     await store.update((view) => {
       const record = view.heldRepositories.get(id);
       return record?.node_id === nodeId ? buildRecordWrites(view, record, toAbsent(record, clock.now())) : [];
@@ -46,7 +41,7 @@ export async function measureHolder(
       const isSame = Math.abs(bytes - record.bytes) <= SIZE_TOLERANCE * record.bytes;
       return isSame ? [] : [{ action: 'update', kind: 'held_repository', object: { ...record, bytes } }];
     });
-    // Restored managers do not know the latest folders. These expire like any other that is no longer written.
+    // Restored managers do not know the latest folders.
     const known = view.heldRepositories.byNode(nodeId).filter(({ volume_id }) => volume_id === NO_SUBJECT).length;
     const unknown = [...sizes]
       .filter(
@@ -59,5 +54,6 @@ export async function measureHolder(
       });
     return fitTransaction([...resized, ...unknown]);
   });
+  await identifyFolders(caller, nodeId);
   return budget;
 }

@@ -1,5 +1,5 @@
 /** The first step of a backup to the built-in target: gives each volume, and the stack's sets, their repositories. */
-import { formatRfc3339, MINUTE, parseTime, type Millis } from '../../../../lib/clock.js';
+import { MINUTE, parseTime, type Millis } from '../../../../lib/clock.js';
 import { getErrorMessage, swarmError, SwarmError } from '../../../../lib/errors.js';
 import { generateId } from '../../../../lib/id.js';
 import { limits } from '../../../../lib/limits.js';
@@ -11,8 +11,10 @@ import { formatNodeName } from '../../../rules/volumes/find.js';
 import type { StoreChange, StoreView } from '../../../store/types.js';
 import { isNodeUp } from '../nodes.js';
 import { chooseHolders, isMisplaced, listHolderCandidates, listHolderRequests, type HolderRequest } from './holders.js';
-import { measureHolder, type HolderCaller } from './measure.js';
-import { buildSubjectWrites, findSubjectStatus, listCurrentHolders, toDiscarded } from './records.js';
+import type { HolderCaller } from './list.js';
+import { measureHolder } from './measure.js';
+import { buildSubjectWrites, findSubjectStatus, listCurrentHolders, getLastGoodTime, toRetired } from './records.js';
+import { computeSubjectSuffix, planBackupKey } from './target.js';
 
 const KEY_BYTES = 32;
 
@@ -45,20 +47,15 @@ export async function placeRepositories(
     (request) => request.isOutgrown || listSilentHolders(request).length > 0 || isMisplaced(view, request),
   );
   await holders.ask(unsettled.flatMap((request) => listHolderCandidates(view, request, limits.holder_candidates_max)));
-  await store.update(() => {
-    const cluster = view.cluster();
-    if (!cluster || cluster.backup_key.length > 0) return [];
-    return [
-      { action: 'update', kind: 'cluster', object: { ...cluster, backup_key: Buffer.from(random.bytes(KEY_BYTES)) } },
-    ];
-  });
+  await store.update(() => planBackupKey(view, () => Buffer.from(random.bytes(KEY_BYTES))));
   for (const request of requests) {
     const chosen = chooseHolders(view, request, holders.rooms);
     if (chosen.length === 0) throw holders.explain(request.dataNodes[0]?.id ?? '');
     for (const id of chosen.filter((each) => !listCurrentHolders(view, request.subject).includes(each)))
       holders.reserve(id, request.minBytes);
+    const suffix = computeSubjectSuffix(view, request.subject);
     const create = (node_id: string): HeldRepository =>
-      makeHeldRepository({ id: generateId(random), volume_id: request.subject, stack, node_id });
+      makeHeldRepository({ id: generateId(random) + suffix, volume_id: request.subject, stack, node_id });
     await store.update(() => {
       caller.signal.throwIfAborted();
       return buildPlacementWrites(view, request.subject, { chosen, create, now: clock.now() });
@@ -72,21 +69,26 @@ function mayAwaitHolder(view: StoreView, { subject }: HolderRequest, now: Millis
   return age < limits.default_backup_minutes * MINUTE + limits.holder_patience_ms;
 }
 
-/** Nobody has the password to repair a damaged repository, so a new one replaces it. */
+/** Nobody has the password to repair a damaged repository. So it is retired for good, with what it still has. */
 function buildPlacementWrites(
   view: StoreView,
   subject: string,
   { chosen, create, now }: { chosen: readonly string[]; create: (nodeId: string) => HeldRepository; now: Millis },
 ): StoreChange[] {
   const isDamaged = Boolean(findSubjectStatus(view, subject)?.damage);
-  const records = view.heldRepositories.byVolume(subject).map((record) => {
-    if (!chosen.includes(record.node_id)) return { ...record, retired_at: record.retired_at || formatRfc3339(now) };
-    return isDamaged && record.retired_at === '' ? toDiscarded(record) : { ...record, retired_at: '' };
-  });
-  const missing = chosen.filter(
-    (id) => !records.some(({ node_id, volume_id }) => node_id === id && volume_id === subject),
+  const isCurrent = ({ retired_at }: HeldRepository): boolean => retired_at === '';
+  const stored = view.heldRepositories
+    .byVolume(subject)
+    .map((record) => (isDamaged && isCurrent(record) && record.is_created ? { ...record, is_damaged: true } : record));
+  const usable = stored
+    .filter(({ is_damaged }) => !is_damaged)
+    .sort((a, b) => Number(isCurrent(b)) - Number(isCurrent(a)) || getLastGoodTime(b) - getLastGoodTime(a));
+  const current = chosen.map((id) => usable.find(({ node_id }) => node_id === id) ?? create(id));
+  const records = [...new Set([...stored, ...current])].map((record) =>
+    current.includes(record) ? { ...record, retired_at: '' } : toRetired(record, now),
   );
-  return buildSubjectWrites(view, subject, [...records, ...missing.map(create)], isDamaged ? { damage: '' } : {});
+  // Without its `content_id`, unchanged data is stored again.
+  return buildSubjectWrites(view, subject, records, isDamaged ? { damage: '', content_id: '' } : {});
 }
 
 /** The room of the nodes that have answered. Each is asked once. */

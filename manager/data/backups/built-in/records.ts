@@ -1,6 +1,6 @@
 /**
  * Reads and changes the records of held repositories. A repository's "subject" is the volume or the stack whose backups
- * it has, and `volume_id` names either. A subject has at most one repository on each node. Pure.
+ * it has, and `volume_id` names either. A subject has at most one current repository on each node. Pure.
  */
 import { formatRfc3339, parseTime, type Millis } from '../../../../lib/clock.js';
 import { parseBackupSetRepositoryId } from '../../../../model/stack/backup.js';
@@ -57,8 +57,20 @@ export function findSubjectStatus(view: StoreView, subject: string): BackupStatu
 }
 
 /** Whether the subject's last good backup is in this repository. */
-export const hasLastGoodBackup = (view: StoreView, { volume_id, node_id }: HeldRepository): boolean =>
-  findSubjectStatus(view, volume_id)?.holder_ids.includes(node_id) ?? false;
+export function hasLastGoodBackup(view: StoreView, { id, volume_id, node_id }: HeldRepository): boolean {
+  const status = findSubjectStatus(view, volume_id);
+  if (!status?.holder_ids.includes(node_id)) return false;
+  const onNode = view.heldRepositories
+    .byVolume(volume_id)
+    .filter((each) => each.node_id === node_id && each.is_created);
+  // A backup that no record remembers yet has just been stored.
+  const named =
+    onNode.find(({ last_good }) => last_good?.snapshot === status.last_snapshot) ??
+    onNode.find(({ retired_at }) => retired_at === '') ??
+    onNode.find(({ is_damaged }) => !is_damaged) ??
+    onNode[0];
+  return named?.id === id;
+}
 
 /**
  * Returns the writes that give a subject these records, and no others. Its status follows in the same transaction, so
@@ -73,7 +85,8 @@ export function buildSubjectWrites(
   const status = findSubjectStatus(view, subject);
   const records = next.map((record) => {
     const stored = view.heldRepositories.get(record.id);
-    return status && stored && record.volume_id === subject ? withLastGood(record, stored.node_id, status) : record;
+    const isNamed = status && stored && record.volume_id === subject && hasLastGoodBackup(view, stored);
+    return isNamed ? withLastGood(record, status) : record;
   });
   const writes = records.flatMap((object): StoreChange[] => {
     const stored = view.heldRepositories.get(object.id);
@@ -114,11 +127,9 @@ function buildStatusWrites(view: StoreView, subject: string, status: BackupStatu
 }
 
 /** A record remembers its last good backup, for the time when the status names a later one on another node. */
-function withLastGood(record: HeldRepository, holderId: string, status: BackupStatus): HeldRepository {
-  const { holder_ids, last_good_at: time, last_snapshot: snapshot, last_bytes: bytes } = status;
-  return record.is_created && holder_ids.includes(holderId) && snapshot !== ''
-    ? { ...record, last_good: { time, snapshot, bytes } }
-    : record;
+function withLastGood(record: HeldRepository, status: BackupStatus): HeldRepository {
+  const { last_good_at: time, last_snapshot: snapshot, last_bytes: bytes } = status;
+  return snapshot === '' ? record : { ...record, last_good: { time, snapshot, bytes } };
 }
 
 /** Lets the status name the latest backup that can be read, or else the latest whose holder may return. */
@@ -129,7 +140,8 @@ function withBestCopy(
   records: readonly HeldRepository[],
 ): BackupStatus {
   const good = records.filter(({ last_good }) => last_good);
-  const hasReturned = ({ id, node_id }: HeldRepository): boolean => view.heldRepositories.get(id)?.node_id !== node_id;
+  const hasReturned = ({ id, node_id }: HeldRepository): boolean =>
+    !view.heldRepositories.byVolume(subject).some((stored) => stored.id === id && stored.node_id === node_id);
   if (status.holder_ids.length === 0 && (status.last_good_at !== '' || !good.some(hasReturned))) return status;
   const isNamed = ({ node_id }: HeldRepository): boolean => status.holder_ids.includes(node_id);
   const reachable = good.filter((record) => isHolderUp(view, record));
@@ -142,11 +154,9 @@ function withBestCopy(
       ...{ holder_ids: [], last_good_at: '', last_snapshot: '', last_bytes: 0, content_id: '' },
       ...{ suspect: null, damage: '', restored: isBuiltIn(status.restored) ? null : status.restored },
     };
-  const holder_ids = good
-    .filter(({ last_good }) => isSameMessage(last_good, best))
-    .map(({ node_id }) => node_id)
-    .sort();
-  if (holder_ids.some((id) => status.holder_ids.includes(id))) return { ...status, holder_ids };
+  const holders = good.filter(({ last_good }) => isSameMessage(last_good, best));
+  const holder_ids = holders.map(({ node_id }) => node_id).sort();
+  if (holders.some(isNamed) && [best.snapshot, ''].includes(status.last_snapshot)) return { ...status, holder_ids };
   const volume = view.volumes.get(subject);
   return {
     ...status,

@@ -6,12 +6,41 @@ import type { ResticRepository } from '../../../../model/volume/calls/backup.js'
 import { makeBackupTarget } from '../../../../proto/objects.js';
 import type { BackupTarget, HeldRepository } from '../../../../proto/types.js';
 import { resolveBackupTarget } from '../../../rules/objects/resolve.js';
-import type { StoreView } from '../../../store/types.js';
+import type { StoreChange, StoreView } from '../../../store/types.js';
 
-const deriveSecret = (view: StoreView, purpose: string): string =>
-  createHmac('sha256', view.cluster()?.backup_key ?? '')
-    .update(purpose)
-    .digest('base64url');
+const SUBJECT_SUFFIX_LENGTH = 20;
+
+const computeHmac = (key: Buffer, text: string): Buffer => createHmac('sha256', key).update(text).digest();
+
+/**
+ * The first key follows from that of the root CA, so that managers find it again in a backup from before the first
+ * repository. Returns undefined if only an external CA has that key.
+ */
+function findBackupKey(view: StoreView): Buffer | undefined {
+  const cluster = view.cluster();
+  if (cluster && cluster.backup_key.length > 0) return cluster.backup_key;
+  return cluster?.root_ca.key.length ? computeHmac(cluster.root_ca.key, `backups of ${cluster.id}`) : undefined;
+}
+
+/** Returns the write that stores the key, so that it outlasts a rotation of the root CA. */
+export function planBackupKey(view: StoreView, createSpare?: () => Buffer): StoreChange[] {
+  const cluster = view.cluster();
+  if (!cluster || cluster.backup_key.length > 0) return [];
+  const spare = createSpare?.();
+  const backup_key = findBackupKey(view) ?? spare;
+  return backup_key ? [{ action: 'update', kind: 'cluster', object: { ...cluster, backup_key } }] : [];
+}
+
+const deriveBytes = (view: StoreView, purpose: string): Buffer =>
+  computeHmac(findBackupKey(view) ?? Buffer.alloc(0), purpose);
+
+const deriveSecret = (view: StoreView, purpose: string): string => deriveBytes(view, purpose).toString('base64url');
+
+/** The id of a repository ends in this. So the name of its folder tells managers whose it is, but not its holder. */
+export const computeSubjectSuffix = (view: StoreView, subject: string): string =>
+  deriveBytes(view, `subject ${subject}`).toString('hex').slice(0, SUBJECT_SUFFIX_LENGTH);
+
+export const getSubjectSuffix = (id: string): string => id.slice(-SUBJECT_SUFFIX_LENGTH);
 
 /** It has no password, since each of its repositories has its own. */
 export const buildBuiltInTarget = (view: StoreView): BackupTarget =>

@@ -7,6 +7,7 @@ import { isBeingBackedUp, isBeingRestored } from '../../../../model/volume/activ
 import { resolveOnLossPolicy } from '../../../../model/volume/binding.js';
 import { isBuiltIn } from '../../../../model/volume/built-in.js';
 import { isTrueCopyLost } from '../../../../model/volume/fallbacks.js';
+import { isUnknownRepository, mayHaveLostData } from '../../../../model/volume/held.js';
 import type { HeldRepository } from '../../../../proto/types.js';
 import type { StoreChange, StoreView } from '../../../store/types.js';
 import {
@@ -31,6 +32,7 @@ function findPolicy(view: StoreView, subject: string): { target: string } | unde
 
 /** Whether the repository may have all that is left of a volume: its node is lost, and nobody has given it up. */
 export function mayBeOnlyCopy(view: StoreView, record: HeldRepository): boolean {
+  if (isUnknownRepository(record)) return mayHaveLostData(view);
   const volume = view.volumes.get(record.volume_id);
   if (!volume || !record.last_good) return false;
   if (isBeingRestored(volume)) return true;

@@ -98,7 +98,11 @@ export class DefaultWorld {
   /** Returns the data of the good backups on each node that holds some. */
   copies(subject = 'shop_a'): Record<string, string[]> {
     const records = this.cluster.view.heldRepositories.byVolume(subject).filter(isHeld);
-    return Object.fromEntries(records.map(({ id, node_id }) => [node_id, this.nodes.good(`${node_id}:${id}`)]));
+    return Object.fromEntries(
+      Map.groupBy(records, ({ node_id }) => node_id)
+        .entries()
+        .map(([nodeId, onNode]) => [nodeId, onNode.flatMap(({ id }) => this.nodes.good(`${nodeId}:${id}`))]),
+    );
   }
   /** Returns the kinds of the problems that would raise an alert. */
   problems(): string[] {

@@ -6,6 +6,8 @@ export interface AppUpgradeSetInput {
   'time'?: (string);
   'is_partial'?: (boolean);
   'target'?: (string);
+  'volume_repositories'?: (string)[];
+  'set_repositories'?: (string)[];
 }
 
 export interface AppUpgradeSet {
@@ -13,4 +15,6 @@ export interface AppUpgradeSet {
   'time': (string);
   'is_partial': (boolean);
   'target': (string);
+  'volume_repositories': (string)[];
+  'set_repositories': (string)[];
 }

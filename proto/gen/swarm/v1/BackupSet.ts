@@ -19,6 +19,7 @@ export interface BackupSetInput {
   'missing_volumes'?: (_swarm_v1_MissingVolumeInput)[];
   'base_sets'?: (string)[];
   'uncovered'?: (_swarm_v1_MissingVolumeInput)[];
+  'is_unreachable'?: (boolean);
 }
 
 export interface BackupSet {
@@ -37,4 +38,5 @@ export interface BackupSet {
   'missing_volumes': (_swarm_v1_MissingVolume)[];
   'base_sets': (string)[];
   'uncovered': (_swarm_v1_MissingVolume)[];
+  'is_unreachable': (boolean);
 }

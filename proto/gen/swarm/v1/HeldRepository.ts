@@ -17,6 +17,7 @@ export interface HeldRepositoryInput {
   'last_good'?: (_swarm_v1_HeldBackupInput | null);
   'is_full'?: (boolean);
   'retired_at'?: (string);
+  'is_damaged'?: (boolean);
 }
 
 export interface HeldRepository {
@@ -32,4 +33,5 @@ export interface HeldRepository {
   'last_good': (_swarm_v1_HeldBackup | null);
   'is_full': (boolean);
   'retired_at': (string);
+  'is_damaged': (boolean);
 }
