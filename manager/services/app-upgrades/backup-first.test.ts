@@ -6,6 +6,8 @@ import { describeUpgradeBackup } from '../../../model/app-upgrade/text.js';
 import { CONVERTS_DATA_LABEL } from '../../../model/labels.js';
 import { NEVER } from '../../data/backups/testing/backup-world.js';
 import { readStackVariables } from '../../rules/objects/variables.js';
+import { computeUpdate, createUpdateStatus } from '../../rules/specs/service-changes.js';
+import { buildRevisionedWrites } from '../../rules/specs/service-history.js';
 import { applyVariableSettings, buildVariableStoreWrites } from '../../rules/validate/variable-settings.js';
 import { prepareVirtualTime } from '../backup-sets/testing/set-world.js';
 import { VariableValueRemover } from '../cleanup/value-remover.js';
@@ -162,6 +164,25 @@ test('backup first: an upgrade waits for a backup that is running, and then make
   const world = await UpgradeWorld.open();
   await world.sets.beginBackup();
   await world.deploy([createAppSpec('2')]);
+  assert.deepEqual([world.backups, world.listRunning()], [['1:rows', '1:rows'], ['app:2']]);
+});
+
+test('backup first: a backup does not wait for a deploy that waits for an automatic upgrade', async () => {
+  const world = await UpgradeWorld.open();
+  const changed = { args: ['changed'] };
+  await world.submit([createAppSpec('1', changed)]);
+  await world.cluster.settle();
+  await world.sets.beginBackup();
+  await world.cluster.settle();
+  assert.deepEqual([world.revision.state, world.sets.record().operation?.phase], ['converging', 'preparing']);
+  // A user's update would end the deploy.
+  await world.cluster.store.update((view) => {
+    const moment = { view, now: world.cluster.clock.now() };
+    const change = computeUpdate(moment, world.service, createAppSpec('2', changed));
+    const next = { ...world.service, ...change, update_status: createUpdateStatus(moment, 'updating', '') };
+    return buildRevisionedWrites(moment, world.service, next, { cause: 'auto_updated' });
+  });
+  await world.pass();
   assert.deepEqual([world.backups, world.listRunning()], [['1:rows', '1:rows'], ['app:2']]);
 });
 

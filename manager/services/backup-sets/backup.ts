@@ -17,8 +17,9 @@ import { formatDockerBytes } from '../../../lib/human.js';
 import { limits } from '../../../lib/limits.js';
 import { runWithTimeout } from '../../../lib/timeout.js';
 import { listRetainedUpgradeSets } from '../../../model/app-upgrade/sets.js';
-import { isRevisionHeldAtGate } from '../../../model/app-upgrade/state.js';
+import { isRevisionHeldAtGate, isServiceHeldAtGate } from '../../../model/app-upgrade/state.js';
 import { isRevisionInProgress } from '../../../model/revision/stack-history.js';
+import { isUpdatePaused } from '../../../model/service/update-state.js';
 import { getBackupSetRetention } from '../../../model/stack/backup.js';
 import { listUncoveredData } from '../../../model/stack/folder-coverage.js';
 import { lacksVolumes, formatMissingVolumes, isPartialSet } from '../../../model/stack/partial-set.js';
@@ -163,8 +164,11 @@ async function startVolumeBackups(execution: StackOperationRun): Promise<BackupS
   const request = isDefaultBackup(execution.operation) ? 'scheduled backup' : 'urgent backup';
   const everyVolume = (test: (volume: Volume) => boolean) => () =>
     listBackupSetVolumes(view, stack).every((volume) => isVolumeInDoubt(view, volume) || test(volume));
+  // The deploy may wait for such an upgrade, whose own set can begin only after this one.
+  const isUpgradeWaiting = (): boolean =>
+    listStackServices(view, stack).some((service) => isServiceHeldAtGate(service) && !isUpdatePaused(service));
   await execution.waitUntil(
-    () => precedes_upgrade || !view.stackRevisions.byStack(stack).some(isChangingServices),
+    () => precedes_upgrade || isUpgradeWaiting() || !view.stackRevisions.byStack(stack).some(isChangingServices),
     limits.set_deploy_wait_ms,
   );
   await recordFirstWrites(execution, listStackServices(view, stack));
