@@ -86,6 +86,16 @@ test('history checker: a new volume needs a question that names it', () => {
   assert.deepEqual(judgeAfter([warned]), ['lost numbers']);
 });
 
+test('history checker: each consent to leave an anonymous volume allows the volume that its question has named', () => {
+  const judgeAfter = (volume: string): string[] => {
+    const question = `Error: first stop the service and run "swarm volume cp h1:0a1b h1:${volume}"`;
+    const refusal = command(90, 'stack deploy shop', question, { outcome: 'failed' });
+    return judge({ runs: SWITCH, commands: [refusal, command(100, 'stack deploy shop --accept=anonymous-data')] });
+  };
+  assert.deepEqual(judgeAfter('db1'), []);
+  assert.deepEqual(judgeAfter('db10'), ['lost numbers']);
+});
+
 test('history checker: a switch to the volume of another stack needs a question too', () => {
   const judgeAfter = (...commands: CommandRecord[]) => judge({ runs: SWITCH, edits: [STORAGE_EDIT], commands });
   const text = 'shop_db: its new volume db1 at /data has been used by staging_db of stack staging';

@@ -50,6 +50,7 @@ const SINCE_USED_DIRECTORY = /has since used the (?:volume|folder) (\S+)/g;
 const NEW_DIRECTORY = /its new (?:volume|folder) (\S+)(?: \([^)]*\))? at \S+ (?:starts empty|hides|has been used by)/g;
 const UNMOUNTED_DIRECTORY = /without its data at \S+ which stays in the (?:volume|folder) (\S+)/g;
 const LEFT_DIRECTORY = /The data stays in the (?:volume|folder) (\S+?)\.?(?: |$)/g;
+const ANONYMOUS_SUCCESSOR = /"swarm volume cp \S+ \S+:([^\s"]+)"/g;
 const PLANNED_VOLUME = /^~ (?:volume|folder) ([^@\s]+)\S* \(on /gm;
 const ONLY_COPY = /[Nn]ode (\S+) has the only copy of (.*?)\. Without/;
 
@@ -149,7 +150,12 @@ function findFlagScope(history: History, command: CommandRecord, servers: readon
   const emptyData = readAcceptedEmptyData(history, command);
   const offer = command.args.includes('--accept-older-data') ? readAcceptedOffer(history, command) : '';
   const olderData = `${offer}\n${readAnsweredQuestion(history, command, '--accept-older-data')}`;
-  const entered = [...listNames(olderData, OLDER_DATA), ...listNames(emptyData, NEW_DIRECTORY)];
+  const anonymousData = readAnsweredQuestion(history, command, '--accept=anonymous-data');
+  const entered = [
+    ...listNames(olderData, OLDER_DATA),
+    ...listNames(emptyData, NEW_DIRECTORY),
+    ...listNames(anonymousData, ANONYMOUS_SUCCESSOR),
+  ];
   const left = listNames(emptyData, UNMOUNTED_DIRECTORY).filter((name) =>
     servers.some((each) => hasDirectory(each, name)),
   );
