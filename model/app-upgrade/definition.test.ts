@@ -4,7 +4,7 @@ import type { MountInput } from '../../proto/gen/swarm/v1/Mount.js';
 import { makeServiceSpec } from '../../proto/objects.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import { CACHE_LABEL, CONVERTS_DATA_LABEL, STACK_LABEL } from '../labels.js';
-import { isAppUpgrade, isSameImage } from './definition.js';
+import { isSameImage, mayConvertData } from './definition.js';
 
 interface Settings {
   mounts?: MountInput[];
@@ -38,8 +38,7 @@ const NEIGHBORS = [
 ];
 
 function isUpgrade(settings: Settings, image = 'app:2'): boolean {
-  const [before, after] = [createSpec('app', 'app:1', settings), createSpec('app', image, settings)];
-  return isAppUpgrade(before, after, NEIGHBORS);
+  return mayConvertData({ volumes: { byOwner: () => [] } }, createSpec('app', image, settings), NEIGHBORS);
 }
 
 test('app upgrades: a new image is one if the service writes data, or uses a database', () => {
@@ -71,7 +70,6 @@ test('app upgrades: a service without data of its own has none', () => {
 
 test('app upgrades: built images and exempt services are none', () => {
   const mounts = volume('/data');
-  assert.ok(!isUpgrade({ mounts }, 'app:1'));
   assert.ok(!isUpgrade({ mounts }, 'swarm.internal/shop/app:0123456789abcdef'));
   assert.ok(!isUpgrade({ mounts, labels: { [CONVERTS_DATA_LABEL]: 'False' } }));
 });

@@ -1,4 +1,5 @@
 /** Decides which changes are app upgrades: those that give another image to a service that may convert its data. */
+import { makeMount } from '../../proto/blank.js';
 import type { ServiceSpec, Volume } from '../../proto/types.js';
 import { areOverlapping, isHostFolder, listDirectoryMounts, type DirectoryMount } from '../directories/directory.js';
 import { hasBuiltImage } from '../directories/programs.js';
@@ -14,9 +15,10 @@ import { keepsAnonymousVolume, normalizeMountTarget } from '../volume/anonymous.
 import { buildFirstSlotTask } from '../volume/policy.js';
 import { findMemoryStore } from '../volume/write-gaps.js';
 
-/** `neighbors` are the services that `after` may use as its database. Others among them do no harm. */
-export const isAppUpgrade = (before: ServiceSpec, after: ServiceSpec, neighbors: readonly ServiceSpec[]): boolean =>
-  !isSameImage(getServiceImage(before), getServiceImage(after)) && mayConvertData(after, neighbors);
+/** Only the records of slots tell of data in a path that an image declares as VOLUME. */
+export interface KeptVolumeView {
+  volumes: { byOwner(service: string): Iterable<Volume> };
+}
 
 export const getServiceImage = ({ task_template }: Pick<ServiceSpec, 'task_template'>): string =>
   task_template.container_spec.image;
@@ -39,16 +41,17 @@ export function readConvertsData({ labels }: ServiceSpec): boolean | undefined {
 }
 
 /** Whether the service has data only in databases, and no user has declared that its images convert that. */
-export const isStatelessClient = (spec: ServiceSpec): boolean =>
-  readConvertsData(spec) !== true && listDataMounts(spec).length === 0;
+export const isStatelessClient = (view: KeptVolumeView, spec: ServiceSpec): boolean =>
+  readConvertsData(spec) !== true && listDataMounts(view, spec).length === 0;
 
-export function mayConvertData(spec: ServiceSpec, neighbors: readonly ServiceSpec[]): boolean {
+/** `neighbors` are the services that `spec` may use as its database. Others among them do no harm. */
+export function mayConvertData(view: KeptVolumeView, spec: ServiceSpec, neighbors: readonly ServiceSpec[]): boolean {
   const { labels, task_template: task } = spec;
   const declared = readConvertsData(spec);
   if (declared !== undefined) return declared;
   // The leader's own services follow the image of their database.
   if (hasBuiltImage(task.container_spec) || ARCHIVE_LABEL in labels || STANDBY_LABEL in labels) return false;
-  return listConvertibleData(spec, neighbors).length > 0;
+  return listConvertibleData(view, spec, neighbors).length > 0;
 }
 
 /** A volume or folder with data, and the service that mounts it. */
@@ -58,9 +61,13 @@ export interface ConvertibleData {
 }
 
 /** Returns the data that the service's image may convert: its own, and that of its databases. */
-export const listConvertibleData = (spec: ServiceSpec, neighbors: readonly ServiceSpec[]): ConvertibleData[] =>
+export const listConvertibleData = (
+  view: KeptVolumeView,
+  spec: ServiceSpec,
+  neighbors: readonly ServiceSpec[],
+): ConvertibleData[] =>
   [spec, ...listDatabases(spec, neighbors)].flatMap((owner) =>
-    listDataMounts(owner).map((mount) => ({ owner, mount })),
+    listDataMounts(view, owner).map((mount) => ({ owner, mount })),
   );
 
 /** Whether the record is one of those of the data. */
@@ -75,17 +82,22 @@ export function holdsConvertibleData(
 }
 
 /** Whether the images of both services may convert the same volume or folder. */
-export function sharesConvertibleData(a: ServiceSpec, b: ServiceSpec, neighbors: readonly ServiceSpec[]): boolean {
-  const others = listConvertibleData(b, neighbors);
-  return listConvertibleData(a, neighbors).some(({ mount }) =>
+export function sharesConvertibleData(
+  view: KeptVolumeView,
+  a: ServiceSpec,
+  b: ServiceSpec,
+  neighbors: readonly ServiceSpec[],
+): boolean {
+  const others = listConvertibleData(view, b, neighbors);
+  return listConvertibleData(view, a, neighbors).some(({ mount }) =>
     others.some((other) => areOverlapping(mount.directory, other.mount.directory)),
   );
 }
 
 /** Uploaded project files and anonymous volumes count as a host folder does, since they mostly have settings or code. */
-function listDataMounts(spec: ServiceSpec): DirectoryMount[] {
+function listDataMounts(view: KeptVolumeView, spec: ServiceSpec): DirectoryMount[] {
   const task = buildFirstSlotTask(spec);
-  return [...listDirectoryMounts(task), ...listAnonymousMounts(spec)].filter(
+  return [...listDirectoryMounts(task), ...listAnonymousMounts(view, spec)].filter(
     ({ isWritable, expanded, target, directory, source }) => {
       if (!isWritable || classifyStorage(expanded).kind === 'memory') return false;
       return holdsData(
@@ -98,9 +110,12 @@ function listDataMounts(spec: ServiceSpec): DirectoryMount[] {
 }
 
 /** Each slot has its own volume, so the directory is named by the service and the path. */
-function listAnonymousMounts(spec: ServiceSpec): DirectoryMount[] {
+function listAnonymousMounts(view: KeptVolumeView, spec: ServiceSpec): DirectoryMount[] {
   const { container_spec: container } = spec.task_template;
-  return container.mounts.flatMap((expanded) => {
+  const kept = new Set([...view.volumes.byOwner(spec.name)].flatMap(({ anonymous }) => anonymous?.target ?? []));
+  for (const { target } of container.mounts) kept.delete(normalizeMountTarget(target));
+  const implied = [...kept].map((target) => makeMount({ type: 'volume', target }));
+  return [...container.mounts, ...implied].flatMap((expanded) => {
     const target = normalizeMountTarget(expanded.target);
     if (!keepsAnonymousVolume(spec, target) || findMemoryStore(container, target)?.isRedis) return [];
     const directory = { volume: `of ${spec.name} at ${target}`, path: '/' };
@@ -120,14 +135,14 @@ function listDatabases(spec: ServiceSpec, neighbors: readonly ServiceSpec[]): Se
     client.depends_on.some(({ service }) => service === other.name) ||
     (other.labels[STACK_LABEL] === spec.labels[STACK_LABEL] && mentionsServiceHost(getSettingsText(client), other));
   return neighbors.filter(
-    (other) => other.name !== spec.name && isDatabase(other) && clients.some((client) => uses(client, other)),
+    (other) => other.name !== spec.name && isDatabaseService(other) && clients.some((client) => uses(client, other)),
   );
 }
 
 /** A deploy asks about each pair of its services. */
 const databaseCache = new WeakMap<ServiceSpec, boolean>();
 
-function isDatabase(spec: ServiceSpec): boolean {
+export function isDatabaseService(spec: ServiceSpec): boolean {
   const cached = databaseCache.get(spec);
   if (cached !== undefined) return cached;
   const { container_spec: container } = spec.task_template;

@@ -43,7 +43,7 @@ export interface HealthView extends CertificateView {
   tasks: { byService(serviceId: string): Iterable<Task>; byNode(nodeId: string): Iterable<Task> };
   networks: ObjectTable<Network>;
   configs: ObjectTable<Config>;
-  volumes: ObjectTable<Volume> & { byName(name: string): Iterable<Volume> };
+  volumes: ObjectTable<Volume> & { byName(name: string): Iterable<Volume>; byOwner(service: string): Iterable<Volume> };
   backupTargets: ObjectTable<BackupTarget>;
   stackBackups: ObjectTable<StackBackup>;
   heldRepositories: ObjectTable<HeldRepository>;

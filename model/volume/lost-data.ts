@@ -6,7 +6,7 @@ import { MINUTE, parseTime, type Millis } from '../../lib/clock.js';
 import { formatCount } from '../../lib/format.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { Service, ServiceRevision, StackBackup, Task, Volume } from '../../proto/types.js';
-import { holdsConvertibleData, listConvertibleData } from '../app-upgrade/definition.js';
+import { holdsConvertibleData, listConvertibleData, type KeptVolumeView } from '../app-upgrade/definition.js';
 import { findCurrentAppUpgrade } from '../app-upgrade/state.js';
 import { STACK_LABEL } from '../labels.js';
 import { formatNodeArgument } from '../node/name.js';
@@ -22,7 +22,7 @@ import { awaitsFolderOfVolumeNode } from './lost-folders.js';
 import { findMembership, getDataStoreName } from './membership.js';
 
 export interface LostDataView extends DoubtView {
-  volumes: DoubtView['volumes'] & { values(): Iterable<Volume> };
+  volumes: DoubtView['volumes'] & KeptVolumeView['volumes'] & { values(): Iterable<Volume> };
   tasks: { byService(serviceId: string): Iterable<Task>; byNode(nodeId: string): Iterable<Task> };
   serviceRevisions: { byService(serviceId: string): ServiceRevision[] };
   stackBackups: { get(stack: string): StackBackup | undefined };
@@ -147,7 +147,7 @@ export function findLaterConversion(volume: Volume, { takenAt }: BackupAge, view
     return isSetFromBefore || (change !== undefined && parseTime(change.created_at) > takenAt);
   };
   const usesVolume = ({ spec }: Service): boolean =>
-    listConvertibleData(spec, specs).some((data) => holdsConvertibleData(volume, data));
+    listConvertibleData(view, spec, specs).some((data) => holdsConvertibleData(volume, data));
   const converter = services.find((service) => (hasMigrated(service) || wasUpgraded(service)) && usesVolume(service));
   return (
     converter &&

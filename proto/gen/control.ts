@@ -314,6 +314,7 @@ import type { NoteVolumeCopyResponseInput as _swarm_v1_NoteVolumeCopyResponseInp
 import type { NoticeInput as _swarm_v1_NoticeInput, Notice as _swarm_v1_Notice } from './swarm/v1/Notice.js';
 import type { ObjectNameInput as _swarm_v1_ObjectNameInput, ObjectName as _swarm_v1_ObjectName } from './swarm/v1/ObjectName.js';
 import type { OpenRequestsInput as _swarm_v1_OpenRequestsInput, OpenRequests as _swarm_v1_OpenRequests } from './swarm/v1/OpenRequests.js';
+import type { OpenedDirectoryInput as _swarm_v1_OpenedDirectoryInput, OpenedDirectory as _swarm_v1_OpenedDirectory } from './swarm/v1/OpenedDirectory.js';
 import type { OriginInput as _swarm_v1_OriginInput, Origin as _swarm_v1_Origin } from './swarm/v1/Origin.js';
 import type { OutagesClient as _swarm_v1_OutagesClient, OutagesDefinition as _swarm_v1_OutagesDefinition } from './swarm/v1/Outages.js';
 import type { OwnListenerInput as _swarm_v1_OwnListenerInput, OwnListener as _swarm_v1_OwnListener } from './swarm/v1/OwnListener.js';
@@ -877,6 +878,7 @@ export interface ProtoGrpcType {
       Notice: MessageTypeDefinition<_swarm_v1_NoticeInput, _swarm_v1_Notice>
       ObjectName: MessageTypeDefinition<_swarm_v1_ObjectNameInput, _swarm_v1_ObjectName>
       OpenRequests: MessageTypeDefinition<_swarm_v1_OpenRequestsInput, _swarm_v1_OpenRequests>
+      OpenedDirectory: MessageTypeDefinition<_swarm_v1_OpenedDirectoryInput, _swarm_v1_OpenedDirectory>
       Origin: MessageTypeDefinition<_swarm_v1_OriginInput, _swarm_v1_Origin>
       Outages: SubtypeConstructor<typeof grpc.Client, _swarm_v1_OutagesClient> & { service: _swarm_v1_OutagesDefinition }
       OwnListener: MessageTypeDefinition<_swarm_v1_OwnListenerInput, _swarm_v1_OwnListener>

@@ -3,7 +3,6 @@ import { swarmError } from '../../../lib/errors.js';
 import {
   getServiceImage,
   includesImage,
-  isAppUpgrade,
   isSameImage,
   listConvertibleData,
   mayConvertData,
@@ -16,11 +15,11 @@ import {
   isServiceHeldAtGate,
 } from '../../../model/app-upgrade/state.js';
 import { describeEarlierImage } from '../../../model/app-upgrade/text.js';
-import { isHostFolder } from '../../../model/directories/directory.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { isJob } from '../../../model/service/mode.js';
 import type { AppUpgrade, AppUpgradeGate, Service, ServiceRevision, ServiceSpec } from '../../../proto/types.js';
 import type { StoreMoment, StoreView } from '../../store/types.js';
+import { listNeighbors, mayHaveFiles } from '../tasks/app-data.js';
 import { readImageHistory } from '../tasks/image-history.js';
 import { isOlderThanData, judgeImage } from '../tasks/image-verdict.js';
 import { judgeUpgradeStart } from '../tasks/upgrade-start.js';
@@ -55,22 +54,6 @@ function findVersionOnData(view: StoreView, service: Service): VersionOnData {
   };
 }
 
-/** Returns the services that may be the database of `spec`. `proposed` replace the stored ones of their names. */
-export function listNeighbors(
-  view: StoreView,
-  spec: ServiceSpec,
-  proposed: readonly ServiceSpec[] = [],
-): ServiceSpec[] {
-  const stack = spec.labels[STACK_LABEL];
-  const peers =
-    stack === undefined
-      ? [...view.services.values()].filter((other) => !(STACK_LABEL in other.spec.labels))
-      : view.services.byStack(stack);
-  const dependencies = spec.depends_on.flatMap(({ service }) => view.services.byName(service) ?? []);
-  const specs = [...[...peers, ...dependencies].map((service) => service.spec), ...proposed];
-  return [...new Map(specs.map((each) => [each.name, each])).values()];
-}
-
 /** Returns those of `proposed` that are app upgrades. A return from an image that has never started is none. */
 export const listProposedUpgrades = (view: StoreView, proposed: readonly ServiceSpec[]): ServiceSpec[] =>
   proposed.filter((spec) => {
@@ -78,7 +61,7 @@ export const listProposedUpgrades = (view: StoreView, proposed: readonly Service
     if (!stored) return findInheritedImage(view, spec, proposed) !== undefined;
     if (isSameImage(getServiceImage(stored.spec), getServiceImage(spec))) return false;
     if (isSameImage(findVersionOnData(view, stored).image, getServiceImage(spec))) return false;
-    return isAppUpgrade(stored.spec, spec, listNeighbors(view, spec, proposed));
+    return mayConvertData(view, spec, listNeighbors(view, spec, proposed));
   });
 
 /** Returns the other image whose data a new service may convert, as after the removal of its stack or a rename. */
@@ -93,13 +76,8 @@ export function findInheritedImage(
   });
   if (images.length === 0 || includesImage(images, getServiceImage(spec))) return undefined;
   const neighbors = listNeighbors(view, spec, proposed);
-  if (!mayConvertData(spec, neighbors)) return undefined;
-  const hasData = listConvertibleData(spec, neighbors).some(
-    ({ mount: { directory } }) =>
-      isHostFolder(directory) ||
-      [...view.volumes.values()].some(({ name, has_data }) => name === directory.volume && has_data),
-  );
-  return hasData ? images[0] : undefined;
+  if (!mayConvertData(view, spec, neighbors)) return undefined;
+  return listConvertibleData(view, spec, neighbors).some((data) => mayHaveFiles(view, data)) ? images[0] : undefined;
 }
 
 /**

@@ -3,16 +3,20 @@ import {
   getServiceImage,
   isSameImage,
   isStatelessClient,
+  listConvertibleData,
   mayConvertData,
   readConvertsData,
   sharesConvertibleData,
 } from '../../../model/app-upgrade/definition.js';
 import { describeEarlierImage } from '../../../model/app-upgrade/text.js';
+import { findStoredImages, isEarlierImage } from '../../../model/dataset/images.js';
+import { areOverlapping } from '../../../model/directories/directory.js';
 import { canSkipOnRollback } from '../../../model/service/migration.js';
 import type { AppUpgrade, ServiceSpec } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
+import { listAppDirectories, listNeighbors, mayHaveFiles } from '../tasks/app-data.js';
 import { judgeImage } from '../tasks/image-verdict.js';
-import { findInheritedImage, listNeighbors } from './app-upgrades.js';
+import { findInheritedImage } from './app-upgrades.js';
 import { listPredecessors } from './predecessors.js';
 
 export interface LaterVersion {
@@ -30,13 +34,40 @@ export function findLaterVersion(
   isStackRollback: boolean,
 ): LaterVersion | undefined {
   const owner = findDataOwner(view, spec, proposed);
-  if (!owner) return undefined;
-  const { order, dataImage, upgrade } = judgeImage(view, owner, getServiceImage(spec));
-  if (order === 'fits' || order === 'later') return undefined;
+  const verdict = owner && judgeImage(view, owner, getServiceImage(spec));
+  const { dataImage, upgrade } =
+    verdict?.order === 'earlier' || verdict?.order === 'unknown'
+      ? verdict
+      : { dataImage: findLaterImageOfLeftData(view, spec, proposed), upgrade: null };
+  if (dataImage === undefined) return undefined;
   // A stack's rollback runs no migration again, and one that only has a database is written for several versions.
   const isMigration = canSkipOnRollback(listNeighbors(view, spec, proposed), spec);
-  if (isMigration && (isStatelessClient(spec) || isStackRollback)) return undefined;
+  if (isMigration && (isStatelessClient(view, spec) || isStackRollback)) return undefined;
   return { risk: describeEarlierImage(getServiceImage(spec), dataImage), upgrade };
+}
+
+/** Returns a later image that has opened a directory to which the service returns. */
+function findLaterImageOfLeftData(
+  view: StoreView,
+  spec: ServiceSpec,
+  proposed: readonly ServiceSpec[],
+): string | undefined {
+  const before = view.services.byName(spec.name)?.spec;
+  const image = getServiceImage(spec);
+  const later = (before ? [before] : listPredecessors(view, spec))
+    .flatMap(({ name }) => findStoredImages(view, name) ?? [])
+    .flatMap(({ images, left_directories }) =>
+      left_directories.filter((left) => isEarlierImage(images, image, left.image)),
+    );
+  if (later.length === 0) return undefined;
+  const neighbors = listNeighbors(view, spec, proposed);
+  if (!mayConvertData(view, spec, neighbors)) return undefined;
+  const accepted = before && isSameImage(getServiceImage(before), image) ? listAppDirectories(view, before) : [];
+  const entered = listConvertibleData(view, spec, neighbors)
+    .filter((data) => mayHaveFiles(view, data))
+    .map(({ mount }) => mount.directory)
+    .filter((directory) => !accepted.some((each) => areOverlapping(each, directory)));
+  return later.find((left) => entered.some((directory) => areOverlapping(left, directory)))?.image;
 }
 
 /** Returns the service whose data `spec` gets, if that has another image, which may have converted it. */
@@ -47,6 +78,7 @@ function findDataOwner(view: StoreView, spec: ServiceSpec, proposed: readonly Se
   if (isSameImage(getServiceImage(before), getServiceImage(spec))) return undefined;
   const neighbors = listNeighbors(view, spec, proposed);
   const declared = readConvertsData(spec) ?? readConvertsData(before);
-  const keepsData = declared ?? (mayConvertData(before, neighbors) && sharesConvertibleData(before, spec, neighbors));
+  const keepsData =
+    declared ?? (mayConvertData(view, before, neighbors) && sharesConvertibleData(view, before, spec, neighbors));
   return keepsData ? before : undefined;
 }

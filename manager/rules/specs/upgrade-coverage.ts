@@ -53,7 +53,7 @@ export function computeUpgradeCoverage(
     data.owner.labels[STACK_LABEL] === stack &&
     isTracked(data) &&
     !(isBuiltIn(policy) && resolveStackBackup(data.owner, view.cluster())?.excluded.includes(data.mount.source));
-  const data = listConvertibleData(spec, neighbors).filter((each) => !isExcluded(each) && !isEmpty(each));
+  const data = listConvertibleData(view, spec, neighbors).filter((each) => !isExcluded(each) && !isEmpty(each));
   const covered = data.filter(isCovered);
   const records = [
     view.stackBackups.get(stack)?.status,

@@ -3,22 +3,34 @@
  * to it. The store saves the result with each transaction that changes it. Pure.
  */
 import { parseTime } from '../../../lib/clock.js';
-import { getServiceImage, includesImage, isSameImage } from '../../../model/app-upgrade/definition.js';
+import {
+  getServiceImage,
+  includesImage,
+  isDatabaseService,
+  isSameImage,
+} from '../../../model/app-upgrade/definition.js';
 import { findCurrentAppUpgrade, isRevisionHeldAtGate } from '../../../model/app-upgrade/state.js';
+import { changesMounts } from '../../../model/dataset/comparison.js';
 import { findImageIndex, findStoredImages, formatImagesId } from '../../../model/dataset/images.js';
+import { areOverlapping, type DataDirectory } from '../../../model/directories/directory.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { isTerminal } from '../../../model/task/state.js';
 import type { ImageHistory } from '../../../proto/gen/swarm/v1/ImageHistory.js';
+import type { OpenedDirectory } from '../../../proto/gen/swarm/v1/OpenedDirectory.js';
 import { isSameMessage, makeDataset } from '../../../proto/objects.js';
 import type { Service, ServiceSpec, Task } from '../../../proto/types.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
+import { listAppDirectories, listNeighbors } from './app-data.js';
 import { hasTaskStarted, judgeUpgradeStart } from './upgrade-start.js';
 
 /** A daily automatic update must not let a history grow for ever. */
 const IMAGES_MAX = 50;
+const LEFT_DIRECTORIES_MAX = 50;
+
+type ImageOrder = Omit<ImageHistory, 'directories' | 'left_directories'>;
 
 /** `spec` is the last specification of the service, which may have been removed. */
-export function readImageHistory(view: StoreView, spec: ServiceSpec): ImageHistory {
+export function readImageHistory(view: StoreView, spec: ServiceSpec): ImageOrder {
   const service = view.services.byName(spec.name);
   if (service) return computeHistory(view, service);
   const stored = findStoredImages(view, spec.name);
@@ -48,7 +60,7 @@ function listSourceHistories(view: StoreView, { id, spec, former_services }: Ser
   );
 }
 
-function computeHistory(view: StoreView, service: Service): ImageHistory {
+function computeHistory(view: StoreView, service: Service): ImageOrder {
   const { id, spec, app_upgrade, former_app_upgrade } = service;
   const own = getServiceImage(spec);
   const sources = listSourceHistories(view, service);
@@ -58,7 +70,7 @@ function computeHistory(view: StoreView, service: Service): ImageHistory {
   );
   const hasOpened = (image: string): boolean => includesImage(proven, image) || hasImageStarted(view, service, image);
   const known = sources.length > 0 ? sources.flatMap(({ images }) => images) : importOrder(view, service);
-  const buildHistory = (images: readonly string[], last_image: string, starting_image = ''): ImageHistory => ({
+  const buildHistory = (images: readonly string[], last_image: string, starting_image = ''): ImageOrder => ({
     ...describeOwner(spec, id),
     images: toOrder([...images, ...(last_image ? [last_image] : [])]),
     last_image,
@@ -123,6 +135,11 @@ function listGivenImages(view: StoreView, { name, labels }: ServiceSpec, service
 export function listImageServices(view: StoreView, { action, kind, object }: StoreChange): string[] {
   if (kind === 'service') {
     const old = action === 'update' ? view.services.get(object.id) : undefined;
+    // The mounts of a database are the data of its clients too.
+    if (changesMounts(old?.spec, object.spec))
+      return (isDatabaseService(object.spec) ? listNeighbors(view, object.spec, [object.spec]) : [object.spec]).map(
+        ({ name }) => name,
+      );
     const isSame =
       old &&
       getServiceImage(old.spec) === getServiceImage(object.spec) &&
@@ -152,15 +169,45 @@ export function observeImages(view: StoreView, name: string, before = view): (St
 
 /** A service needs none while its own image says it all. That of a removed one lasts while its stack may bring it back. */
 function findHistoryToStore(view: StoreView, name: string, before: StoreView): ImageHistory | undefined {
-  const isNeeded = (service: Service): boolean =>
-    service.app_upgrade !== null || listSourceHistories(view, service).length > 0;
   const service = view.services.byName(name);
-  if (service) return isNeeded(service) ? computeHistory(view, service) : undefined;
-  const removed = before.services.byName(name);
-  const history = removed ? computeHistory(before, removed) : findStoredImages(view, name);
-  if (!history || (removed && !isNeeded(removed) && history.last_image !== '')) return undefined;
-  const mayReturn = view.stackRevisions
-    .byStack(history.stack)
-    .some(({ services }) => services.some((spec) => spec.name === name));
-  return mayReturn ? settleStart(view, history) : undefined;
+  const former = before.services.byName(name);
+  const stored = findStoredImages(view, name);
+  const readFormer = (each: Service): ImageHistory => ({
+    ...computeHistory(before, each),
+    directories: listAppDirectories(before, each.spec).map((directory) => ({ ...directory, image: '' })),
+    left_directories: listSourceHistories(before, each).flatMap(({ left_directories }) => left_directories),
+  });
+  if (service) {
+    const sources = listSourceHistories(view, service);
+    const left_directories = listLeftDirectories(view, service, former ? [readFormer(former)] : sources);
+    const isNeeded = service.app_upgrade !== null || sources.length + left_directories.length > 0;
+    return isNeeded ? { ...computeHistory(view, service), directories: [], left_directories } : undefined;
+  }
+  const stack = former ? (former.spec.labels[STACK_LABEL] ?? '') : stored?.stack;
+  const mayReturn =
+    stack !== undefined &&
+    view.stackRevisions.byStack(stack).some(({ services }) => services.some((spec) => spec.name === name));
+  const history = mayReturn && (former ? readFormer(former) : stored);
+  if (!history) return undefined;
+  const isNeeded = stored ?? former?.app_upgrade ?? (history.directories.length > 0 || history.last_image === '');
+  return isNeeded ? settleStart(view, history) : undefined;
+}
+
+/** A directory to which the service returns keeps its image until the service's own one has had access to it. */
+function listLeftDirectories(view: StoreView, service: Service, formers: readonly ImageHistory[]): OpenedDirectory[] {
+  const left = formers.flatMap(({ left_directories }) => left_directories);
+  const had = formers.flatMap(({ directories, starting_image, last_image }) =>
+    (starting_image || last_image) === ''
+      ? []
+      : directories.map((each) => ({ ...each, image: starting_image || last_image })),
+  );
+  if (left.length + had.length === 0) return [];
+  const present = listAppDirectories(view, service.spec);
+  const isAmong = (directories: readonly DataDirectory[], wanted: DataDirectory): boolean =>
+    directories.some((each) => areOverlapping(each, wanted));
+  const hasAccess = !findCurrentAppUpgrade(service) || judgeUpgradeStart(view, service) === 'started';
+  return [
+    ...left.filter((each) => !hasAccess || !isAmong(present, each)),
+    ...had.filter((each) => !isAmong([...present, ...left], each)),
+  ].slice(-LEFT_DIRECTORIES_MAX);
 }

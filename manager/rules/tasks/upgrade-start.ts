@@ -59,7 +59,7 @@ function listPeers(view: StoreView, service: Service, { image }: AppUpgrade): Se
       isSameImage(upgrade.image, image) &&
       !isJob(spec) &&
       !isMigration(specs, spec.name) &&
-      sharesConvertibleData(spec, service.spec, specs),
+      sharesConvertibleData(view, spec, service.spec, specs),
   );
 }
 
@@ -69,7 +69,7 @@ function listPeers(view: StoreView, service: Service, { image }: AppUpgrade): Se
  */
 export function listConcurrentImages(view: StoreView, service: Service): string[] {
   const upgrade = findCurrentAppUpgrade(service);
-  if (!upgrade || !isStatelessClient(service.spec)) return [];
+  if (!upgrade || !isStatelessClient(view, service.spec)) return [];
   const own = listOwnConcurrentImages(view, service);
   if (own.length > 0) return own;
   return [...new Set(listPeers(view, service, upgrade).flatMap((peer) => listOwnConcurrentImages(view, peer)))];
@@ -78,7 +78,7 @@ export function listConcurrentImages(view: StoreView, service: Service): string[
 function listOwnConcurrentImages(view: StoreView, service: Service): string[] {
   const recorded = service.app_upgrade?.concurrent_images ?? [];
   const upgrade = findCurrentAppUpgrade(service);
-  if (recorded.length > 0 || !upgrade || !isStatelessClient(service.spec)) return recorded;
+  if (recorded.length > 0 || !upgrade || !isStatelessClient(view, service.spec)) return recorded;
   const running = [...view.tasks.byService(service.id)].filter((task) => isRunningAsDesired(task, view));
   const images = new Set(running.map(({ spec }) => spec.container_spec.image));
   const earlier = [...images].filter((image) => !isSameImage(image, upgrade.image));

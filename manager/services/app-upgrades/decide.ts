@@ -10,9 +10,9 @@ import { stackAllows } from '../../../model/volume/arbiter.js';
 import { isBuiltIn } from '../../../model/volume/built-in.js';
 import { isSameMessage } from '../../../proto/objects.js';
 import type { StackBackup, StackOperation } from '../../../proto/types.js';
-import { listNeighbors } from '../../rules/specs/app-upgrades.js';
 import { buildServiceUpdate } from '../../rules/specs/service-writes.js';
 import { computeUpgradeCoverage } from '../../rules/specs/upgrade-coverage.js';
+import { listNeighbors } from '../../rules/tasks/app-data.js';
 import type { ReconcileContext } from '../../rules/tasks/plan.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 import { listSetDestinations, listVolumeRepositories } from '../backup-sets/catalog.js';
@@ -122,7 +122,7 @@ function concludeGate(
 const isRoutineRelease = (view: StoreView, stack: string, upgrade: HeldUpgrade): boolean =>
   !upgrade.gate.rehearses &&
   isBuiltIn(findStackBackupPolicy(view.services.byStack(stack), view.cluster())) &&
-  upgrade.listUpgraded().every(isStatelessClient);
+  upgrade.listUpgraded().every((spec) => isStatelessClient(view, spec));
 
 /** A suspect set counts: its data has shrunk, but it is the data that the upgrade gets. */
 function explainUnusableBackup(view: StoreView, upgrade: HeldUpgrade, backup: StackOperation): string | undefined {

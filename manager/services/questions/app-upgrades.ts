@@ -9,9 +9,10 @@ import type { ChangeProposal } from '../../../model/questions/proposal.js';
 import { createQuestion, type Question } from '../../../model/questions/question.js';
 import { isBuiltIn } from '../../../model/volume/built-in.js';
 import type { ServiceSpec } from '../../../proto/types.js';
-import { isRollForward, listNeighbors, listProposedUpgrades } from '../../rules/specs/app-upgrades.js';
+import { isRollForward, listProposedUpgrades } from '../../rules/specs/app-upgrades.js';
 import { findLaterVersion } from '../../rules/specs/later-version.js';
 import { computeUpgradeCoverage } from '../../rules/specs/upgrade-coverage.js';
+import { listNeighbors } from '../../rules/tasks/app-data.js';
 import type { StoreMoment, StoreView } from '../../store/types.js';
 
 export function findAppUpgradeRisks(proposal: ChangeProposal, moment: StoreMoment): Question[] {
@@ -52,15 +53,15 @@ function findSpecAtLastUpgrade(view: StoreView, { name }: ServiceSpec): ServiceS
 }
 
 function askAboutCanaries(view: StoreView, spec: ServiceSpec, specs: readonly ServiceSpec[]): Question[] {
-  if (!spec.canary || isStatelessClient(spec) || findSpecAtLastUpgrade(view, spec)?.canary) return [];
-  if (!mayConvertData(spec, listNeighbors(view, spec, specs))) return [];
+  if (!spec.canary || isStatelessClient(view, spec) || findSpecAtLastUpgrade(view, spec)?.canary) return [];
+  if (!mayConvertData(view, spec, listNeighbors(view, spec, specs))) return [];
   const risk = 'in an upgrade, x-canary keeps the earlier image running on data that the new one may convert';
   return [createQuestion('EARLIER_IMAGE', [spec.name], `${spec.name}: ${risk}. ${EXEMPTION_ADVICE}`)];
 }
 
 /** A service without known data is upgraded only because it is declared to convert some, as outside the swarm. */
 function listUnbackedPlaces(view: StoreView, spec: ServiceSpec, neighbors: readonly ServiceSpec[]): string[] {
-  if (listConvertibleData(spec, neighbors).length === 0) return ['its data'];
+  if (listConvertibleData(view, spec, neighbors).length === 0) return ['its data'];
   const { uncovered } = computeUpgradeCoverage(view, spec, neighbors);
   return [...new Set(uncovered.map(({ mount }) => `the ${formatDirectory(mount.named)}`))];
 }
@@ -72,7 +73,7 @@ function listUnbackedPlaces(view: StoreView, spec: ServiceSpec, neighbors: reado
 function askAboutUnbackedData(view: StoreView, spec: ServiceSpec, specs: readonly ServiceSpec[]): Question[] {
   const neighbors = listNeighbors(view, spec, specs);
   const { policy, obstacle } = computeUpgradeCoverage(view, spec, neighbors);
-  if ((!policy || isBuiltIn(policy)) && isStatelessClient(spec)) return [];
+  if ((!policy || isBuiltIn(policy)) && isStatelessClient(view, spec)) return [];
   const last = findSpecAtLastUpgrade(view, spec);
   const accepted = last ? listUnbackedPlaces(view, last, listNeighbors(view, last)) : [];
   const places = listUnbackedPlaces(view, spec, neighbors).filter((each) => !accepted.includes(each));

@@ -1,5 +1,6 @@
 // Original file: proto/dataset.proto
 
+import type { OpenedDirectoryInput as _swarm_v1_OpenedDirectoryInput, OpenedDirectory as _swarm_v1_OpenedDirectory } from '../../swarm/v1/OpenedDirectory.js';
 
 export interface ImageHistoryInput {
   'service'?: (string);
@@ -8,6 +9,8 @@ export interface ImageHistoryInput {
   'images'?: (string)[];
   'last_image'?: (string);
   'starting_image'?: (string);
+  'directories'?: (_swarm_v1_OpenedDirectoryInput)[];
+  'left_directories'?: (_swarm_v1_OpenedDirectoryInput)[];
 }
 
 export interface ImageHistory {
@@ -17,4 +20,6 @@ export interface ImageHistory {
   'images': (string)[];
   'last_image': (string);
   'starting_image': (string);
+  'directories': (_swarm_v1_OpenedDirectory)[];
+  'left_directories': (_swarm_v1_OpenedDirectory)[];
 }
