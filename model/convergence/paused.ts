@@ -1,6 +1,7 @@
 /** Tells users what they can do about a rolling update that has been paused because its new tasks failed. */
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { Service, Task } from '../../proto/types.js';
+import type { UpgradeSet } from '../app-upgrade/sets.js';
 import { findCurrentAppUpgrade, wouldRollBackUpgrade } from '../app-upgrade/state.js';
 import { formatUpgradeRestore } from '../app-upgrade/text.js';
 import { adviseOnPullFailure } from '../image/pull-failure.js';
@@ -15,24 +16,28 @@ export interface RollbackChoice {
   toRevision?: number | undefined;
   /** False if the caller knows that no rollback would work. */
   mayRollBack?: boolean;
+  /** The set that undoes the service's upgrade, or null if none can be restored. Only the managers can tell. */
+  upgradeSet?: UpgradeSet | null;
 }
 
 /** Returns the command that rolls back a failed version, and what it does, if one can be recommended. */
 export function adviseOnRollback(
   service: Service,
-  { toRevision, mayRollBack = true }: RollbackChoice = {},
+  { toRevision, mayRollBack = true, upgradeSet }: RollbackChoice = {},
 ): string | undefined {
   const rollback = mayRollBack ? formatRollback(service, toRevision) : undefined;
   if (!wouldRollBackUpgrade(service)) return rollback;
   return (
-    adviseOnUpgradeRestore(service) ?? (rollback && `${rollback}, which may not read what the new image has converted`)
+    adviseOnUpgradeRestore(service, upgradeSet) ??
+    (rollback && `${rollback}, which may not read what the new image has converted`)
   );
 }
 
-/** A service does not know how old the set is. The restore says what it gives up, and asks. */
-function adviseOnUpgradeRestore({ spec, app_upgrade: upgrade }: Service): string | undefined {
-  if (!upgrade?.has_started || upgrade.backup_set === '') return undefined;
-  const command = formatUpgradeRestore(spec.labels[STACK_LABEL] ?? '', { id: upgrade.backup_set });
+/** A service still names the set before its upgrade when that has expired, or its holder is away. */
+function adviseOnUpgradeRestore({ spec, app_upgrade: upgrade }: Service, set?: UpgradeSet | null): string | undefined {
+  if (!upgrade?.has_started || upgrade.backup_set === '' || set === null) return undefined;
+  if (!set) return '"swarm status" for the way back from the upgrade';
+  const command = formatUpgradeRestore(spec.labels[STACK_LABEL] ?? '', set);
   return `${command} to bring back the images and the data from before the upgrade`;
 }
 
@@ -67,7 +72,7 @@ export function describeNextSteps(service: Service, choice?: RollbackChoice): st
   // Suggests both commands, since a task that never started has no logs, but has an error in "service ps".
   const diagnosis = `Use "swarm service ps --no-trunc ${name}" and "swarm service logs ${name}" to see why`;
   const canRollbackHelp = status.state === 'paused' && getUpdateReason(status) !== 'previous_failed_too';
-  const restore = findCurrentAppUpgrade(service) ? undefined : adviseOnUpgradeRestore(service);
+  const restore = findCurrentAppUpgrade(service) ? undefined : adviseOnUpgradeRestore(service, choice?.upgradeSet);
   const rollback = canRollbackHelp ? adviseOnRollback(service, choice) : restore;
   const stack = labels[STACK_LABEL];
   if (stack !== undefined) {

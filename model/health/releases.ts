@@ -58,18 +58,14 @@ export function findPausedUpdate({ service }: ServiceHealth, context: HealthCont
   };
 }
 
-/** A service still names the set before its upgrade when that has expired, or its holder is away. */
-function withoutLostSet(service: Service, { view, now }: HealthContext): Service {
-  const { spec, app_upgrade: upgrade } = service;
-  const set = findUpgradeSet(view, service, view.stackBackups.get(spec.labels[STACK_LABEL] ?? ''), now);
-  return upgrade && !set ? { ...service, app_upgrade: { ...upgrade, backup_set: '' } } : service;
-}
-
 function adviseOnPause(service: Service, context: HealthContext): string {
-  const tasks = [...context.view.tasks.byService(service.id)];
+  const { view, now } = context;
+  const record = view.stackBackups.get(service.spec.labels[STACK_LABEL] ?? '');
+  const upgradeSet = findUpgradeSet(view, service, record, now) ?? null;
+  const tasks = [...view.tasks.byService(service.id)];
   const [scope, toRevision] = [findRollbackScope(service), findExplicitRollbackRevision(service, context)];
   const [advice = adviseCheckingLogs(service), withoutRollback = advice] = [true, false].map((mayRollBack) =>
-    adviseOnPausedUpdate(withoutLostSet(service, context), tasks, { toRevision, mayRollBack }),
+    adviseOnPausedUpdate(service, tasks, { toRevision, mayRollBack, upgradeSet }),
   );
   if (!scope || advice === withoutRollback) return advice;
   const trial = tryRollback({ ...scope, revision: scope.stack === '' ? (toRevision ?? 0) : 0 }, context);
