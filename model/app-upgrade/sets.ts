@@ -4,7 +4,7 @@ import { limits } from '../../lib/limits.js';
 import type { AppUpgradeSet } from '../../proto/gen/swarm/v1/AppUpgradeSet.js';
 import type { MissingVolume } from '../../proto/gen/swarm/v1/MissingVolume.js';
 import type { Service, StackBackup } from '../../proto/types.js';
-import { isRepositoryReachable, type HeldRepositoryView } from '../volume/held.js';
+import { isSetReachable, type HeldRepositoryView } from '../volume/held.js';
 
 type UpgradeSetRecord = Pick<StackBackup, 'upgrade_sets'>;
 
@@ -32,13 +32,6 @@ export function addUpgradeSet(
 export interface UpgradeSet extends AppUpgradeSet {
   /** The volumes that it lacks. Undefined if it is partial, and its backup has left the stack's history. */
   missing: readonly MissingVolume[] | undefined;
-}
-
-function isSetReachable(view: HeldRepositoryView, { volume_repositories, set_repositories }: AppUpgradeSet): boolean {
-  const isReachable = (id: string): boolean => isRepositoryReachable(view, id);
-  return (
-    volume_repositories.every(isReachable) && (set_repositories.length === 0 || set_repositories.some(isReachable))
-  );
 }
 
 /** Returns the set that has the service's image and data from before its last upgrade, if a restore can read it now. */

@@ -3,6 +3,7 @@
  * acts. They cause no alert, and yet a swarm with a risk is not reported as well.
  */
 import { formatCount } from '../../lib/format.js';
+import { shellQuote } from '../../lib/shell-quote.js';
 import { formatShortList } from '../../lib/short-list.js';
 import type { DataAtRisk } from '../../proto/gen/swarm/v1/DataAtRisk.js';
 import type { BackupSkip, ServiceSpec, Volume } from '../../proto/types.js';
@@ -12,7 +13,7 @@ import { describeMissingBackups, listStackData } from '../stack/backup-coverage.
 import { ADD_STACK_BACKUP_ADVICE } from '../stack/backup.js';
 import { isInProject } from '../stack/folder-coverage.js';
 import { isBuiltIn } from '../volume/built-in.js';
-import { isUnknownRepository, mayHaveLostData } from '../volume/held.js';
+import { isUnknownRepository } from '../volume/held.js';
 import { createNodeNameLookup } from '../volume/refs.js';
 import { describePlainTraffic } from './encryption.js';
 import type { HealthContext, HealthView } from './problem.js';
@@ -36,13 +37,16 @@ export function listRisks(
 
 function describeUnknownBackups(view: HealthView): string[] {
   const unknown = [...view.heldRepositories.values()].filter(isUnknownRepository);
-  if (unknown.length === 0 || !mayHaveLostData(view)) return [];
   const nodeNames = createNodeNameLookup(view);
-  const folders = unknown.map(({ id, node_id }) => `swarm-backups/${id} on ${nodeNames.get(node_id) ?? node_id}`);
-  return [
-    `backups of an unknown owner stay while a node is down or a volume is lost: ${formatShortList(folders)}. ` +
-      'If their stack is missing since a restore of the managers, deploy it again, and the swarm finds them',
-  ];
+  return [...Map.groupBy(unknown, ({ stack }) => stack)].map(([stack, records]) => {
+    const folders = records.map(({ id, node_id }) => `swarm-backups/${id} on ${nodeNames.get(node_id) ?? node_id}`);
+    const [owner, name] = stack === '' ? ['an unknown stack', 'STACK'] : [`the stack ${stack}`, shellQuote(stack)];
+    return (
+      `backups of ${owner} may be the only copy of data that the managers do not know: ${formatShortList(folders)}. ` +
+      `${stack === '' ? 'If this swarm has made them' : 'To restore them'}, find their set with "swarm stack backups ${name}", ` +
+      `and use "swarm stack restore --set ID ${name}". To delete them, remove these folders from the engine's data directory`
+    );
+  });
 }
 
 const ADD_TARGET_ADVICE = `create a backup target, and ${ADD_STACK_BACKUP_ADVICE}`;

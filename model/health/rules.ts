@@ -341,7 +341,7 @@ export function* runHealthRules(context: HealthContext): PausableWork<HealthScan
     subject: { kind: 'stack', id: record.id, name: record.id } as const,
     of: `stack ${record.id}`,
     problems: [
-      ...listUnfinishedRestoreProblems(record, servicesByStack.get(record.id) ?? [], view.tasks),
+      ...listUnfinishedRestoreProblems(record, servicesByStack.get(record.id) ?? [], view),
       ...listStackBackupProblems(record, servicesByStack.get(record.id) ?? [], now, view.cluster()),
     ],
     changedAt: record.updated_at,

@@ -10,6 +10,7 @@ import type { Cluster, Service, StackBackup, StackOperation, Task } from '../../
 import { getBackupActivity } from '../volume/activity.js';
 import { listBackupStatusProblems, type BackupProblem } from '../volume/backup-health.js';
 import { isBuiltIn } from '../volume/built-in.js';
+import { isSetReachable, type HeldRepositoryView } from '../volume/held.js';
 import { truncateToSecond } from '../volume/spans.js';
 import { formatSuspectStackBackupAdvice } from './operation-text.js';
 import { explainMissingVolumes, formatMissingVolumes, formatPartialSetAdvice } from './partial-set.js';
@@ -97,13 +98,14 @@ export function findUnfinishedRestore(
 export function listUnfinishedRestoreProblems(
   record: StackBackup,
   services: readonly Service[],
-  tasks: TaskIndex,
+  view: HeldRepositoryView & { tasks: TaskIndex },
 ): BackupProblem[] {
-  const last = findUnfinishedRestore(record, services, tasks);
+  const last = findUnfinishedRestore(record, services, view.tasks);
   if (!last) return [];
   const stack = shellQuote(record.id);
-  const advice =
-    `Remove the cause, and use "swarm stack restore --set ${last.set.id} ${stack}". ` +
-    `To go on with the data as it is, use "swarm stack start ${stack}"`;
+  const retry = isSetReachable(view, last.set)
+    ? `Remove the cause, and use "swarm stack restore --set ${last.set.id} ${stack}"`
+    : `A node with backups of the set ${last.set.id} is away. Bring it back, or restore another set of "swarm stack backups ${stack}"`;
+  const advice = `${retry}. To go on with the data as it is, use "swarm stack start ${stack}"`;
   return [{ kind: 'half restored', text: last.message, advice }];
 }

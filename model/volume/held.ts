@@ -1,34 +1,29 @@
 /** What the records of held repositories say about the backups in them. Pure. */
-import type { Cluster, HeldRepository, Node, Volume } from '../../proto/types.js';
-import { resolveOnLossPolicy } from './binding.js';
-import { isTrueCopyLost } from './fallbacks.js';
+import type { BackupSet, HeldRepository, Node } from '../../proto/types.js';
 
 export interface HeldRepositoryView {
   nodes: { get(id: string): Node | undefined };
   heldRepositories: { get(id: string): HeldRepository | undefined };
 }
 
-/** Whether the repository is a folder that a holder has reported, and whose owner the managers cannot tell. */
+/** Whether the repository is a folder that a holder has reported, and whose data the managers do not know. */
 export const isUnknownRepository = ({ volume_id, retired_at }: HeldRepository): boolean =>
   volume_id === '' && retired_at !== '';
 
-/** Any node that is down counts, since restored managers do not know the volumes that came after their backup. */
-export const mayHaveLostData = (view: {
-  nodes: HeldRepositoryView['nodes'] & { values(): Iterable<Node> };
-  volumes: { values(): Iterable<Volume> };
-  cluster(): Cluster | undefined;
-}): boolean =>
-  [...view.nodes.values()].some(({ status }) => status.state === 'down') ||
-  [...view.volumes.values()].some(
-    (volume) =>
-      volume.has_data &&
-      !volume.has_driver &&
-      isTrueCopyLost(volume, view) &&
-      resolveOnLossPolicy(volume, view.cluster()) !== 'empty',
-  );
-
 /** Whether the repository still has its backups, on a node that is not down. */
-export function isRepositoryReachable(view: HeldRepositoryView, id: string): boolean {
+function isRepositoryReachable(view: HeldRepositoryView, id: string): boolean {
   const record = view.heldRepositories.get(id);
-  return record?.is_created === true && (view.nodes.get(record.node_id)?.status.state ?? 'down') !== 'down';
+  if (!record || !(record.is_created || isUnknownRepository(record))) return false;
+  return (view.nodes.get(record.node_id)?.status.state ?? 'down') !== 'down';
+}
+
+/** Whether the holders that a restore of the set needs are there. A set in a user's target needs none. */
+export function isSetReachable(
+  view: HeldRepositoryView,
+  { volume_repositories, set_repositories }: Pick<BackupSet, 'volume_repositories' | 'set_repositories'>,
+): boolean {
+  const isReachable = (id: string): boolean => isRepositoryReachable(view, id);
+  return (
+    volume_repositories.every(isReachable) && (set_repositories.length === 0 || set_repositories.some(isReachable))
+  );
 }

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { MINUTE } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { describeUpgradeBackup } from '../../../model/app-upgrade/text.js';
+import { formatPausedUpdates } from '../../../model/convergence/paused.js';
 import { specOf } from '../../testing/volume-cluster.js';
 import { AutoUpdater } from '../auto-update/auto-update.js';
 import { prepareVirtualTime } from '../backup-sets/testing/set-world.js';
@@ -28,6 +30,19 @@ test('default backups: an upgrade is taken back with nothing set up', async () =
   await world.sets.beginRestore({ set: world.service.app_upgrade!.backup_set });
   assert.match(await world.sets.result(), /^succeeded/);
   assert.deepEqual([world.listRunning(), world.data], [['app:1'], '1:rows']);
+});
+
+test('default backups: the way back counts the writes of the old version while its set is stored', async () => {
+  const world = await UpgradeWorld.open([createApp('1')]);
+  const { cluster, sets } = world;
+  sets.nodes.before = (name) => (name === 'backup-store' ? 3 * MINUTE : undefined);
+  await world.deploy([createApp('2-broken')]);
+  assert.deepEqual(world.listRunning(), ['app:1']);
+  await world.pass(6 * 60);
+  const frozenAt = sets.nodes.freezer.events.find(({ type }) => type === 'freeze')!.at;
+  const minutes = Math.floor((cluster.clock.now() - frozenAt) / MINUTE);
+  const advice = world.listTroubles().map((trouble) => trouble.advice);
+  assert.match(advice.join(), new RegExp(`That gives up (${minutes}|${minutes + 1}) minutes of writes`));
 });
 
 test('default backups: a target that comes with the upgrade gets its set', async () => {
@@ -72,6 +87,7 @@ test('default backups: the set before an upgrade is not offered while its holder
   assert.equal(isOffered(), true);
   await world.cluster.setDown(holder);
   assert.equal(isOffered(), false);
+  assert.match(formatPausedUpdates([world.service]).join(), /^(?!.*--set).*"swarm status"/);
   await world.cluster.setUp(holder);
   assert.equal(isOffered(), true);
 });

@@ -331,7 +331,11 @@ async function storeSet(
         const tags = {
           node: formatNodeName(view, nodeId),
           generation: 0,
-          set: toBackupSetTags(set, volumeRepositories),
+          set: toBackupSetTags(
+            set,
+            volumeRepositories,
+            repositories.flatMap(({ held }) => held?.id ?? []),
+          ),
         };
         const request = {
           ...tags,

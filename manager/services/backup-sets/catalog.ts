@@ -18,7 +18,7 @@ import {
 } from '../../../model/stack/backup.js';
 import { isBuiltIn } from '../../../model/volume/built-in.js';
 import type { ResticRepository, BackupSetTags } from '../../../model/volume/calls/backup.js';
-import { isRepositoryReachable } from '../../../model/volume/held.js';
+import { isSetReachable } from '../../../model/volume/held.js';
 import type { ListBackupSetsRequest } from '../../../proto/gen/swarm/v1/ListBackupSetsRequest.js';
 import type { ListBackupSetsResponse } from '../../../proto/gen/swarm/v1/ListBackupSetsResponse.js';
 import type { BackupSet, BackupTarget } from '../../../proto/types.js';
@@ -69,6 +69,7 @@ export const toBackupSetTags = (
     base_sets,
   }: BackupSet,
   volumeRepositories: readonly string[] = [],
+  setRepositories: readonly string[] = [],
 ): BackupSetTags => ({
   ...{ id, stack, time, release },
   revision: String(revision),
@@ -83,6 +84,7 @@ export const toBackupSetTags = (
   }),
   ...(base_sets.length > 0 && { bases: base_sets.join('+') }),
   ...(volumeRepositories.length > 0 && { held: volumeRepositories.join('+') }),
+  ...(setRepositories.length > 0 && { homes: setRepositories.join('+') }),
 });
 
 const parseCountTag = (tag = ''): number => (/^\d{1,15}$/.test(tag) ? Number(tag) : 0);
@@ -106,10 +108,7 @@ const parseForkTimes = (tag: string): BackupSet['fork_times'] =>
 export async function listBackupSetsInRepository(
   { callNode, nodeId, signal }: RepositoryCaller,
   repository: ResticRepository,
-  {
-    isForBackup = false,
-    isReachable = () => true,
-  }: { isForBackup?: boolean; isReachable?: (id: string) => boolean } = {},
+  { isForBackup = false } = {},
 ): Promise<BackupSet[]> {
   const { backups } = await callNode(nodeId, 'backup-list', { repository, withSuspect: true, isForBackup }, { signal });
   const location = {
@@ -138,7 +137,9 @@ export async function listBackupSetsInRepository(
         .map((id) => ({ id, reason: '', backup_time: '', is_skipped: false })),
       uncovered: parseUncoveredTag(tags['uncovered']),
       base_sets: (tags['bases'] ?? '').split('+').filter(Boolean),
-      is_unreachable: !(tags['held']?.split('+') ?? []).every(isReachable),
+      is_unreachable: false,
+      volume_repositories: tags['held']?.split('+') ?? [],
+      set_repositories: tags['homes']?.split('+') ?? [],
     };
   });
 }
@@ -158,20 +159,20 @@ export async function listBackupSets(
       if (isRequested(parseBackupSetRepositoryId(name.volumeId))) repositories.push({ ...name, target });
   const warnings: string[] = [];
   const setsByRepository = await mapConcurrently(repositories, limits.backup_lists_max, (repository) =>
-    listBackupSetsInRepository(caller, repository, { isReachable: (id) => isRepositoryReachable(view, id) }).catch(
-      (error: unknown) => {
-        signal.throwIfAborted();
-        // The target's index may still list the folder of an old cluster that a user has deleted.
-        if (!hasCode(error, 'REPOSITORY_MISSING'))
-          warnings.push(
-            `cannot read the backup sets of the cluster ${repository.clusterId}: ${getErrorMessage(error)}`,
-          );
-        return [];
-      },
-    ),
+    listBackupSetsInRepository(caller, repository).catch((error: unknown) => {
+      signal.throwIfAborted();
+      // The target's index may still list the folder of an old cluster that a user has deleted.
+      if (!hasCode(error, 'REPOSITORY_MISSING'))
+        warnings.push(`cannot read the backup sets of the cluster ${repository.clusterId}: ${getErrorMessage(error)}`);
+      return [];
+    }),
   );
   // Remove duplicates: a new leader may have stored a set a second time.
-  const sets = new Map(setsByRepository.flat().map((set) => [`${set.cluster_id} ${set.id}`, set]));
+  const sets = new Map(
+    setsByRepository
+      .flat()
+      .map((set) => [`${set.cluster_id} ${set.id}`, { ...set, is_unreachable: !isSetReachable(view, set) }]),
+  );
   return { sets: [...sets.values()].sort((a, b) => parseTime(a.time) - parseTime(b.time)), warnings };
 }
 

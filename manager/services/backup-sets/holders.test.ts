@@ -230,15 +230,6 @@ test('the backup of a volume whose node is down does not give way', async () => 
   assert.deepEqual(Object.values(world.copies()), [['first']]);
 });
 
-test('a folder that the managers do not know is removed after a week', async () => {
-  const world = await DefaultWorld.withSet();
-  world.nodes.repositories.set('h2:unknown', []);
-  await world.passWithoutSets(6 * DAY);
-  assert.ok(world.nodes.repositories.has('h2:unknown'));
-  await world.passWithoutSets(DAY + 2 * HOUR);
-  assert.deepEqual([world.nodes.repositories.has('h2:unknown'), world.copies()], [false, { h2: ['first'] }]);
-});
-
 test('a host that joins again brings back the backups of a lost volume, even long after its node was removed', async () => {
   for (const isRemoved of [false, true]) {
     const world = await openWithLostData();

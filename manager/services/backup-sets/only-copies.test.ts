@@ -16,6 +16,8 @@ before(() => prepareVirtualTime());
 const updateCluster = ({ cluster }: DefaultWorld, fields: Partial<Cluster>): Promise<void> =>
   cluster.change({ action: 'update', kind: 'cluster', object: { ...cluster.view.cluster()!, ...fields } });
 
+const readRisks = (world: DefaultWorld): string => buildTestHealth(world.cluster).risks.join('\n');
+
 const listSets = async ({ sets }: DefaultWorld) =>
   (await sets.answer(sets.api.list({ stack: 'shop', target: '' }, NEVER))).sets;
 
@@ -64,20 +66,62 @@ test('restored managers adopt the repositories that were begun after their backu
   assert.equal(world.nodes.data.get(`${node_id}:shop_a`), 'second');
 });
 
-test('a folder of unknown owner stays while a node is down, and status names it', async () => {
+/** The managers go back to their state from before the stack, and the host of its data is removed. */
+async function openWithForgottenStack(): Promise<DefaultWorld> {
+  const world = await DefaultWorld.open({ a: 'h3' });
+  const { cluster, sets } = world;
+  await world.turns('first', 'second');
+  await sets.answer(Promise.all(sets.loops.map((loop) => loop.stop())));
+  const { view } = cluster;
+  await cluster.change(
+    ...[...view.services.values()].map((object): StoreChange => ({ action: 'remove', kind: 'service', object })),
+    ...[...view.tasks.values()].map((object): StoreChange => ({ action: 'remove', kind: 'task', object })),
+    ...[...view.heldRepositories.values()].map((object): StoreChange => ({
+      action: 'remove',
+      kind: 'held_repository',
+      object,
+    })),
+    { action: 'remove', kind: 'volume', object: cluster.volume('shop_a') },
+    { action: 'remove', kind: 'stack_backup', object: sets.record() },
+    { action: 'remove', kind: 'node', object: view.nodes.get('h3')! },
+  );
+  await updateCluster(world, { recovered_at: formatRfc3339(cluster.clock.now()) });
+  for (const loop of sets.loops) loop.start();
+  await world.pass(2 * MINUTE);
+  return world;
+}
+
+for (const isDeployed of [false, true])
+  test(`the backups of a stack that restored managers lack stay restorable, ${isDeployed ? 'beside a new, empty one' : 'without a deploy'}`, async () => {
+    const world = await openWithForgottenStack();
+    if (isDeployed) {
+      await world.deploy({ a: 'h1' });
+      await world.turns('empty', 'almost empty');
+    }
+    await world.passWithoutSets(8 * DAY);
+    assert.match(readRisks(world), /swarm-backups\/\w+ on h\d.*"swarm stack backups shop"/);
+    const [, set] = await listSets(world);
+    assert.equal(set?.is_unreachable, false);
+    await world.sets.beginRestore({ set: set.id, drop_constraints: true });
+    assert.match(await world.sets.result(), /^succeeded/);
+    assert.equal(world.nodes.data.get(`${world.cluster.volume('shop_a').node_id}:shop_a`), 'second');
+    await world.pass(HOUR);
+    assert.doesNotMatch(readRisks(world), /swarm-backups/);
+    assert.ok(Object.values(world.copies()).flat().includes('first'));
+  });
+
+test('a folder of unknown owner stays until a user deletes it, and status names it', async () => {
   const world = await DefaultWorld.withSet();
-  const readRisks = (): string => buildTestHealth(world.cluster).risks.join('\n');
   const [snapshot] = [...world.nodes.repositories.values()].flat();
   world.nodes.repositories.set('h2:unknown', [{ ...snapshot!, data: 'x'.repeat(100) }]);
-  await world.cluster.setDown('h3');
   await world.passWithoutSets(8 * DAY);
   world.nodes.limits.set('h2', 50);
   await world.passWithoutSets(HOUR);
   assert.ok(world.nodes.repositories.has('h2:unknown'));
-  assert.match(readRisks(), /swarm-backups\/unknown on h2/);
+  assert.match(readRisks(world), /swarm-backups\/unknown on h2/);
   world.nodes.repositories.delete('h2:unknown');
   await world.passWithoutSets(HOUR);
-  assert.doesNotMatch(readRisks(), /unknown/);
+  assert.doesNotMatch(readRisks(world), /unknown/);
 });
 
 /** The check after the first set has found the repositories damaged. */

@@ -4,9 +4,11 @@
  */
 import { parseTime } from '../../../../lib/clock.js';
 import { hasCode, swarmError, SwarmError } from '../../../../lib/errors.js';
+import { formatBackupSetRepositoryId } from '../../../../model/stack/backup.js';
 import { BUILT_IN_TARGET } from '../../../../model/volume/built-in.js';
 import type { ResticRepository, StoredBackup } from '../../../../model/volume/calls/backup.js';
 import type { NodeCallName, NodeCallRequest, NodeCallResult } from '../../../../model/volume/calls/calls.js';
+import { isUnknownRepository } from '../../../../model/volume/held.js';
 import type { HeldRepository } from '../../../../proto/types.js';
 import type { CallNode, NodeCallOptions } from '../../../access/tunnels/node-calls.js';
 import { formatNodeName } from '../../../rules/volumes/find.js';
@@ -14,7 +16,7 @@ import type { Store } from '../../../store/types.js';
 import { isNodeUp } from '../nodes.js';
 import { supportsDefaultBackups } from './holders.js';
 import { buildSubjectWrites, hasLastGoodBackup, isHeld, isHolderUp, NO_SUBJECT, toDiscarded } from './records.js';
-import { isBuiltInRepository, toHeldRepository } from './target.js';
+import { isBuiltInRepository, listUnknownFolders, toHeldRepository } from './target.js';
 
 interface BuiltInCall {
   store: Store;
@@ -37,6 +39,9 @@ const HANDLERS: CallHandlers = {
     const subjects = [...view.heldRepositories.values()].flatMap((record) =>
       isHeld(record) && record.volume_id !== NO_SUBJECT ? record.volume_id : [],
     );
+    for (const { stack } of [...view.heldRepositories.values()].filter(isUnknownRepository))
+      if (listUnknownFolders(view, formatBackupSetRepositoryId(stack)).length > 0)
+        subjects.push(formatBackupSetRepositoryId(stack));
     return {
       repositories: [...new Set(subjects)].map((volumeId) => ({ clusterId: view.cluster()?.id ?? '', volumeId })),
     };
@@ -105,10 +110,14 @@ function listRecords({ store: { view } }: BuiltInCall, { clusterId, volumeId }: 
     );
 }
 
-/** Throws REPOSITORY_MISSING or HOLDER_AWAY if there is none. */
+/** Includes the unknown folders with the subject's name. Throws REPOSITORY_MISSING or HOLDER_AWAY if there is none. */
 function requireReachableRecords(call: BuiltInCall, repository: ResticRepository): HeldRepository[] {
   const { view } = call.store;
-  const records = listRecords(call, repository);
+  const unknown = repository.clusterId === view.cluster()?.id ? listUnknownFolders(view, repository.volumeId) : [];
+  const records = [
+    ...listRecords(call, repository),
+    ...unknown.map((each) => ({ ...each, volume_id: repository.volumeId })),
+  ];
   const reachable = records.filter((record) => isHolderUp(view, record));
   if (reachable.length > 0) return reachable;
   if (!records[0]) throw swarmError('REPOSITORY_MISSING', { address: `${BUILT_IN_TARGET} for ${repository.volumeId}` });
@@ -135,8 +144,12 @@ async function listBackups(
       result = { ...result, ...answer, backups: [...answer.backups, ...result.backups] };
     } catch (error) {
       const isReplaced = record.is_damaged && !hasLastGoodBackup(view, record);
+      // A holder can give a folder any name.
+      const isUnproven = !record.is_created && records.length > 1;
       const isDispensable =
-        (request.isForBackup === true || isReplaced) && record.retired_at !== '' && error instanceof SwarmError;
+        (request.isForBackup === true || isReplaced || isUnproven) &&
+        record.retired_at !== '' &&
+        error instanceof SwarmError;
       if (!isDispensable || call.options.signal.aborted) throw error;
     }
   }

@@ -3,6 +3,7 @@ import { createHmac } from 'node:crypto';
 import { makesDefaultBackups } from '../../../../model/stack/backup.js';
 import { BUILT_IN_TARGET } from '../../../../model/volume/built-in.js';
 import type { ResticRepository } from '../../../../model/volume/calls/backup.js';
+import { isUnknownRepository } from '../../../../model/volume/held.js';
 import { makeBackupTarget } from '../../../../proto/objects.js';
 import type { BackupTarget, HeldRepository } from '../../../../proto/types.js';
 import { resolveBackupTarget } from '../../../rules/objects/resolve.js';
@@ -41,6 +42,12 @@ export const computeSubjectSuffix = (view: StoreView, subject: string): string =
   deriveBytes(view, `subject ${subject}`).toString('hex').slice(0, SUBJECT_SUFFIX_LENGTH);
 
 export const getSubjectSuffix = (id: string): string => id.slice(-SUBJECT_SUFFIX_LENGTH);
+
+/** Returns the unknown folders whose names say that they have backups of the subject. */
+export function listUnknownFolders(view: StoreView, subject: string): HeldRepository[] {
+  const unknown = [...view.heldRepositories.values()].filter(isUnknownRepository);
+  return unknown.filter(({ id }) => getSubjectSuffix(id) === computeSubjectSuffix(view, subject));
+}
 
 /** It has no password, since each of its repositories has its own. */
 export const buildBuiltInTarget = (view: StoreView): BackupTarget =>

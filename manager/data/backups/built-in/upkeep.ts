@@ -7,7 +7,7 @@ import { isBeingBackedUp, isBeingRestored } from '../../../../model/volume/activ
 import { resolveOnLossPolicy } from '../../../../model/volume/binding.js';
 import { isBuiltIn } from '../../../../model/volume/built-in.js';
 import { isTrueCopyLost } from '../../../../model/volume/fallbacks.js';
-import { isUnknownRepository, mayHaveLostData } from '../../../../model/volume/held.js';
+import { isUnknownRepository } from '../../../../model/volume/held.js';
 import type { HeldRepository } from '../../../../proto/types.js';
 import type { StoreChange, StoreView } from '../../../store/types.js';
 import {
@@ -30,9 +30,14 @@ function findPolicy(view: StoreView, subject: string): { target: string } | unde
   return (volume?.has_data && (volume.in_use || isBeingBackedUp(volume)) && volume.policy.backup) || undefined;
 }
 
-/** Whether the repository may have all that is left of a volume: its node is lost, and nobody has given it up. */
+/** Whether the repository may have all that is left of a volume: its node is lost, and nobody has given it up, or it is unknown. */
 export function mayBeOnlyCopy(view: StoreView, record: HeldRepository): boolean {
-  if (isUnknownRepository(record)) return mayHaveLostData(view);
+  if (isUnknownRepository(record)) return true;
+  // A restore of unknown volumes begins with their sets.
+  if (record.retired_at !== '' && parseBackupSetRepositoryId(record.volume_id) !== undefined)
+    return Iterator.from(view.heldRepositories.values()).some(
+      (each) => isUnknownRepository(each) && each.stack === record.stack,
+    );
   const volume = view.volumes.get(record.volume_id);
   if (!volume || !record.last_good) return false;
   if (isBeingRestored(volume)) return true;
@@ -50,7 +55,7 @@ const isNeeded = (view: StoreView, record: HeldRepository): boolean =>
 /** A retired repository stays for as long as its last backups would have. */
 function computeExpiry(view: StoreView, record: HeldRepository, now: Millis): Millis {
   if (record.retired_at === '' || isNeeded(view, record)) return Infinity;
-  if (record.volume_id !== NO_SUBJECT && !record.is_created) return now;
+  if (!record.is_created) return now;
   const stackRecord = view.stackBackups.get(record.stack);
   const hasUpgradeSets = stackRecord !== undefined && listRetainedUpgradeSets(stackRecord, now).length > 0;
   return parseTime(record.retired_at) + (hasUpgradeSets ? limits.upgrade_set_kept_ms : limits.retired_repository_ms);

@@ -20,6 +20,8 @@ export interface BackupSetInput {
   'base_sets'?: (string)[];
   'uncovered'?: (_swarm_v1_MissingVolumeInput)[];
   'is_unreachable'?: (boolean);
+  'volume_repositories'?: (string)[];
+  'set_repositories'?: (string)[];
 }
 
 export interface BackupSet {
@@ -39,4 +41,6 @@ export interface BackupSet {
   'base_sets': (string)[];
   'uncovered': (_swarm_v1_MissingVolume)[];
   'is_unreachable': (boolean);
+  'volume_repositories': (string)[];
+  'set_repositories': (string)[];
 }
