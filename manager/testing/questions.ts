@@ -27,6 +27,9 @@ export async function ask(
     before: view.services.byName(name)?.spec ?? null,
   }));
   const [volumes, nodes] = [[...view.volumes.values()], [...view.nodes.values()]];
+  const orphans = Array.from(view.services.byStack(stack ?? ''), ({ spec }) => spec.name).filter(
+    (name) => !byService[name],
+  );
   const access = accessTo({ volumes, nodes, existing });
   const listAnonymousVolumes = () => Promise.resolve({ volumes: anonymous });
   const counts = { running_tasks: 0, desired_tasks: 0, completed_tasks: 0 };
@@ -39,7 +42,7 @@ export async function ask(
   const questions = await collectQuestions(
     {
       ...{ services, removed: [], isRollback, skipsBackup: false },
-      ...(stack !== undefined && { deploy: { stack, sources: sources ?? null } }),
+      ...(stack !== undefined && { deploy: { stack, orphans, sources: sources ?? null } }),
     },
     { view, now: clock.now(), cluster, call: access.call, callNode: () => Promise.reject(new Error('no node')) },
   );

@@ -20,6 +20,8 @@ export interface ChangeProposal {
   /** Set if the change is a deploy or a rollback of a stack. */
   deploy?: {
     stack: string;
+    /** The names of its services that the file lacks, and that stay. */
+    orphans?: readonly string[];
     /** Null if it has read no files. */
     sources: DeploySources | null;
   };

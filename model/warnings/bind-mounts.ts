@@ -4,32 +4,17 @@
  * would move. Each node's `host_paths` record which services have written to its folders. Shared folders, where all
  * nodes see the same files as on a network file system, need no warning.
  */
-import { shellQuote } from '../../lib/shell-quote.js';
 import { formatShortList } from '../../lib/short-list.js';
-import { isSameMessage } from '../../proto/objects.js';
 import type { Node, ServiceSpec } from '../../proto/types.js';
 import { isSameDirectory, resolveDevice } from '../directories/directory.js';
-import { holdsData } from '../directories/state.js';
-import { findHostFolder } from '../directories/storage.js';
 import { isWritten } from '../directories/write-records.js';
 import { listUnsharedFolders } from '../host-paths/binds.js';
 import { cleanPath, findHostPathEntry, getHostPathState } from '../host-paths/entries.js';
-import { STACK_LABEL } from '../labels.js';
-import { formatSetting } from '../service/label-settings.js';
 import { getNodeName } from '../node/name.js';
-import { createQuestion } from '../questions/question.js';
 import { fetchForecastOrEmpty, type ChangeForecast } from '../service/forecast.js';
-import { isSoleUser } from '../volume/binding.js';
-import { buildFirstSlotTask } from '../volume/policy.js';
 import { listLeftFolderWarnings, listPathsLeftBehind } from './host-folders.js';
 import type { ProposedChanges, WarningRuleAccess } from './proposal.js';
-import type { Risk } from './risk.js';
-import {
-  listRequiredVolumes,
-  listAllowedNodes,
-  fetchVolumeContext,
-  type VolumeWarningContext,
-} from './volume-context.js';
+import { listAllowedNodes, fetchVolumeContext, type VolumeWarningContext } from './volume-context.js';
 import { createWarning, type Warning } from './warning.js';
 
 type ProposedChange = ProposedChanges['services'][number];
@@ -47,36 +32,10 @@ export async function listBindMountWarnings(proposal: ProposedChanges, access: W
   });
 }
 
-export async function listUnpinnedFolderRisks(
-  { services }: ProposedChanges,
-  access: WarningRuleAccess,
-): Promise<Risk[]> {
-  const changes = services.filter(
-    (change) => listNodeLocalFolders(change.spec).length > 0 && mayAffectPlacement(change),
-  );
-  if (changes.length === 0) return [];
-  const context = await fetchVolumeContext(access);
-  return changes.flatMap((change) => findUnpinnedFolderRisk(change, context) ?? []);
-}
-
 /** Returns no folders for a global service, whose tasks never change their node. */
 function listNodeLocalFolders(spec: ServiceSpec): string[] {
   if (spec.mode.global || spec.mode.global_job) return [];
   return listUnsharedFolders(spec);
-}
-
-function mayAffectPlacement({ spec, before }: ProposedChange): boolean {
-  const pickPlacementFields = (serviceSpec: ServiceSpec) => {
-    const { mode, autoscale, volumes, task_template } = serviceSpec;
-    return {
-      mode,
-      autoscale,
-      volumes,
-      placement: task_template.placement,
-      mounts: task_template.container_spec.mounts,
-    };
-  };
-  return !before || !isSameMessage(pickPlacementFields(spec), pickPlacementFields(before));
 }
 
 function listMovedTaskWarnings(spec: ServiceSpec, forecast: ChangeForecast): Warning[] {
@@ -138,58 +97,5 @@ function listRivalCopyWarnings({ spec, before }: ProposedChange, context: Volume
   });
 }
 
-/**
- * Says that tasks may run on several nodes, each with its own folder. It does so only once: when the service first mounts
- * the folder, or loses whatever has pinned it to one node. That is a question if it has written data there.
- */
-function findUnpinnedFolderRisk({ spec, before }: ProposedChange, context: VolumeWarningContext): Risk | undefined {
-  const alreadyUnpinned = before ? listUnpinnedFolders(before, context) : [];
-  const folders = listUnpinnedFolders(spec, context).filter((folder) => !alreadyUnpinned.includes(folder));
-  if (folders.length === 0) return undefined;
-  const constraint = `node.hostname==${(before && findPinnedNode(before, context)?.description?.hostname) || 'NODE'}`;
-  const pinAdvice =
-    spec.labels[STACK_LABEL] === undefined
-      ? `"swarm service update --constraint-add ${shellQuote(constraint)} ${shellQuote(spec.name)}"`
-      : `"${constraint}" under deploy.placement.constraints`;
-  const text =
-    `${spec.name}: its tasks can run on several nodes, and each uses the ${formatShortList(folders)} of its own host. ` +
-    `For a single copy of the data, use a named volume, or keep the service on one node with ${pinAdvice}. ` +
-    `If all nodes have the same files there, give it ${formatSetting('x-shared-paths', folders)}`;
-  const task = buildFirstSlotTask(spec);
-  const splitsData = spec.task_template.container_spec.mounts.some((mount) => {
-    const path = cleanPath(findHostFolder(mount) ?? '');
-    const isUnpinned = folders.some((folder) => cleanPath(folder) === path);
-    return (
-      isUnpinned && holdsData(task, mount.target, false) && context.nodes.some((node) => hasWrittenTo(spec, node, path))
-    );
-  });
-  return splitsData ? createQuestion('SPLIT_DATA', [spec.name], text) : createWarning('unpinned_folder', text);
-}
-
-/**
- * Returns the folders for which nothing keeps the service's tasks on the node with the data. Two kinds of tasks are
- * kept there without a constraint. A task that is the folder's only user is always placed on the node with that folder.
- * A task whose local volume has the policy to wait for a lost node (`onLoss`) leaves only with a volume move, which has
- * its own warning.
- */
-function listUnpinnedFolders(spec: ServiceSpec, context: VolumeWarningContext): string[] {
-  const eligible = listEligibleNodes(spec, context);
-  if (eligible.length < 2 || listRequiredVolumes(spec, context).some(({ onLoss }) => onLoss === 'wait')) return [];
-  const returnsToFolder = (folder: string): boolean => isSoleUser(spec, folder, buildFirstSlotTask(spec));
-  const isShared = (folder: string): boolean =>
-    eligible.some((node) => getHostPathState(node, cleanPath(folder)).shared);
-  return listNodeLocalFolders(spec).filter((folder) => !returnsToFolder(folder) && !isShared(folder));
-}
-
 const listEligibleNodes = (spec: ServiceSpec, context: VolumeWarningContext): Node[] =>
   listAllowedNodes(spec, context).filter((node) => node.spec.availability !== 'drain' && !node.status.has_left);
-
-/** Returns the node to which the service is pinned by its folders, a volume or constraints, if there is exactly one. */
-function findPinnedNode(spec: ServiceSpec, context: VolumeWarningContext): Node | undefined {
-  const ids = listRequiredVolumes(spec, context).flatMap(({ record }) => record?.node_id || []);
-  const withData = context.nodes.filter(
-    ({ id, host_paths }) => ids.includes(id) || host_paths.some(({ services }) => services.includes(spec.name)),
-  );
-  const [onlyNode, secondNode] = withData.length > 0 ? withData : listEligibleNodes(spec, context);
-  return secondNode ? undefined : onlyNode;
-}

@@ -1,7 +1,6 @@
 /**
- * Warns if a change would put a second database server on a data directory, or switch a service back to a volume or
- * folder that has older data than the one it uses, or none. Only the managers have enough information for that, so this relays
- * the problems from their dry run of the change (the `forecast`).
+ * Relays what the managers' dry run of a change (the `forecast`) says about its volumes and folders: a second database
+ * server, older data, or separate copies. Only the managers have the datasets.
  */
 import type { DataProblem } from '../../proto/gen/swarm/v1/DataProblem.js';
 import { isSameMessage } from '../../proto/objects.js';
@@ -25,7 +24,7 @@ export async function listDataDirectoryWarnings(
     if (listTmpfsVolumes(task).length > 0) return true; // new constraints may separate the volume's users
     const hadDirectories = before !== null && listDirectoryMounts(buildFirstSlotTask(before)).length > 0;
     if (listDirectoryMounts(task).length === 0 && !hadDirectories) return false;
-    return !(before && isSameMessage(listMounts(spec), listMounts(before)) && hasSameDirectories(spec, before));
+    return !(before && isSameMessage(pickDataFields(spec), pickDataFields(before)) && hasSameDirectories(spec, before));
   });
   const { dataProblems } =
     forecast ??
@@ -36,4 +35,9 @@ export async function listDataDirectoryWarnings(
   return adoptWarnings(dataProblems.map(({ text }) => text));
 }
 
-const listMounts = ({ task_template }: ServiceSpec): object => task_template.container_spec.mounts;
+/** These decide which directories the tasks get, and on how many nodes. */
+const pickDataFields = ({ task_template, mode, autoscale, volumes, endpoint_spec }: ServiceSpec): object => ({
+  ...{ mode, autoscale, volumes, endpoint_spec },
+  mounts: task_template.container_spec.mounts,
+  placement: task_template.placement,
+});

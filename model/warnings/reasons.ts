@@ -51,10 +51,8 @@ export const WARNING_REASONS = {
   'Volumes and backups': {
     shadowed_volume:
       'A `VOLUME` of the image hides a folder of a named volume. The program is no known database. The slot keeps that data, and no backup succeeds without it.',
-    volume_per_node:
-      'Replicas that the file spreads, or that have had separate copies, each use the volume of their own node. It is not known yet that they write to it. A change asks before it splits or leaves a volume that has been written to.',
-    unpinned_folder:
-      'Tasks on several nodes each use the folder of their own host, as in Docker Swarm. The swarm cannot know whether the hosts have the same files, and it deletes none.',
+    copy_per_node:
+      'Tasks on several nodes each use the volume or host folder of their own node, as in Docker Swarm. It has no known data, and the program is no known database. A change asks before it splits or leaves data.',
     folder_writer_stays: 'Another service stays with a folder that a task leaves. The folder stays as it is.',
     task_leaves_folder:
       "A task moves to a host that has its own folder at that path. A folder's only user waits unless that host has a copy, and the files stay.",

@@ -5,7 +5,6 @@
 import type { ImageSummaries } from '../image/config.js';
 import type { Question } from '../questions/question.js';
 import { listAnonymousVolumeRisks } from './anonymous-volumes.js';
-import { listUnpinnedFolderRisks } from './bind-mounts.js';
 import { listComposeRisks } from './compose.js';
 import { listHostnameRisks } from './hostnames.js';
 import { fetchChangedImages } from './images.js';
@@ -13,15 +12,12 @@ import { listPostgresRisks } from './postgres.js';
 import type { InspectedChanges, ProposedChanges, WarningRuleAccess } from './proposal.js';
 import { selectQuestions, type Risk } from './risk.js';
 import { listDroppedRuleRisks, listRuleBypassRisks } from './route-rules.js';
-import { listUnsharedVolumeRisks } from './unshared-volumes.js';
 
 type RiskRule = (proposal: InspectedChanges, access: WarningRuleAccess) => Risk[] | Promise<Risk[]>;
 
 const RULES: readonly RiskRule[] = [
   listRuleBypassRisks,
   listDroppedRuleRisks,
-  listUnsharedVolumeRisks,
-  listUnpinnedFolderRisks,
   listAnonymousVolumeRisks,
   listHostnameRisks,
   listPostgresRisks,

@@ -71,17 +71,6 @@ test('constraints that give a service other data under the same name are named o
   assert.equal(await warnings(db({ name: 'copy' }), { record: {} }), '');
 });
 
-test('the step from one replica to several that spread says what becomes of the first copy', async () => {
-  assert.equal(await warnings(db(replicas(3)), { before: db() }), '');
-  assert.match(await warnings(db(spread(3)), { before: db() }), /^db: replicas on other nodes get an empty volume/);
-  assert.match(
-    await warnings(db(spread(3)), { before: db(spread(1)) }),
-    /returns to the first copy, and the others are split\. .*x-shared[^\n]*$/,
-  );
-  for (const count of [0, 2])
-    assert.doesNotMatch(await warnings(db(spread(3)), { before: db(replicas(count)) }), /first copy/);
-});
-
 test('a service that returns to one replica needs its first copy, also where its constraints forbid that', async () => {
   const setting = { before: db(replicas(2)), record: { services: [], spread_services: ['db'] } };
   assert.match(await warnings(db({ on: 'h2' }), setting), /^db: its constraints exclude h1/);

@@ -7,11 +7,13 @@ import { FEATURE_LEVEL } from '../../../lib/version.js';
 import { ensureReplicasFollowMoves } from '../../../model/volume/drain-moves.js';
 import type { WarningRuleAccess } from '../../../model/warnings/proposal.js';
 import { collectWarnings } from '../../../model/warnings/rules.js';
-import { plainEngines } from '../../../model/warnings/testing/cluster.js';
+import { formatRisks, plainEngines } from '../../../model/warnings/testing/cluster.js';
 import { makeNode, makeServiceSpec } from '../../../proto/objects.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { simulateChanges } from '../../services/scheduler/preview.js';
+import { report } from '../../testing/database-servers.js';
 import { specOf, VolumeCluster, type SpecOverrides } from '../../testing/volume-cluster.js';
+import { listSplitRisks } from '../../rules/datasets/split.js';
 import { planMove } from '../../rules/placement/move-plan.js';
 import { VolumeApi } from './requests.js';
 
@@ -65,13 +67,15 @@ function accessTo({ view, clock }: VolumeCluster): WarningRuleAccess {
   };
 }
 
-/** Returns the warnings about these changes, one on each line. */
+/** Returns the questions about separate copies, and the warnings, one on each line. */
 async function plan(c: VolumeCluster, byService: Record<string, SpecOverrides>): Promise<string> {
   const services = Object.entries(byService).map(([name, overrides]) => ({
     spec: specOf(name, overrides),
     before: c.view.services.byName(name)?.spec ?? null,
   }));
-  return (await collectWarnings({ services }, accessTo(c))).map(({ text }) => text).join('\n');
+  const warnings = await collectWarnings({ services }, accessTo(c));
+  const risks = listSplitRisks(c.view, { specs: services.map(({ spec }) => spec), remove_services: [] });
+  return formatRisks([...risks, ...warnings.map(({ text }) => text)]);
 }
 
 /** Each node has the volume. */
@@ -109,14 +113,14 @@ test('plan: the replicas of a database are not told to share their volume', asyn
   assert.doesNotMatch(said, /x-shared/);
 });
 
-test('plan: the first one warns of spread replicas that read what another service writes', async () => {
+test('plan: spread replicas that read what another service writes are warned, or asked once it runs', async () => {
   const warning = /^nginx: its tasks read the volume data, which php writes\. [^\n]*"x-shared: true"[^\n]*$/;
   const nginx = { ...TWO, ...READS, ...SPREAD };
   assert.equal(await plan(await start(), { php: {}, nginx: { ...TWO, ...READS } }), '');
   assert.match(await plan(await start(), { php: {}, nginx }), warning);
   const c = await start({ php: on('h1') });
-  assert.match(await plan(c, { nginx }), warning);
-  assert.match(await plan(c, { nginx: { ...nginx, ...on('h2') } }), warning);
+  assert.match(await plan(c, { nginx }), /^SPLIT_DATA nginx: .* without the data on h1\. .*"x-shared: true"/);
+  assert.match(await plan(c, { nginx: { ...nginx, ...on('h2') } }), /^EMPTY_DATA nginx: .* is on h1/);
   assert.equal(await plan(c, { nginx: { ...nginx, ...on('h1') } }), '');
   assert.equal(await plan(c, { nginx: { ...nginx, ...SHARED } }), '');
 });
@@ -138,10 +142,11 @@ test('plan: replicas that wait for a drained node would start empty without thei
 
 test('plan: constraints that exclude all data of the replicas are named, also while no task runs', async () => {
   const c = await start({ web: { ...TWO, ...on('h3') } });
+  await report(c, 'h3', { service: 'web', volume: 'data', target: '/0', start_epoch: 1, change_epoch: 1 });
   await c.remove('web');
   assert.match(
     await plan(c, { web: { ...TWO, ...COPIES, ...on('h1') } }),
-    /^web: the data .* is on h3, .* replicas start empty/,
+    /^EMPTY_DATA web: the data .* is on h3, .* replicas start empty/,
   );
   assert.equal(await plan(c, { web: { ...TWO, ...on('h3') } }), '');
 });
@@ -161,7 +166,7 @@ test('plan: for x-shared on spread services, it names the copy that the leader t
   assert.equal(await plan(c, byService), '');
   assert.match(
     await plan(c, { php: { ...TWO, ...SPREAD } }),
-    /^php: its tasks go on where they run, but no longer share/,
+    /^SPLIT_DATA php: replicas on other nodes get a separate copy of the volume data, without the data on h2/,
   );
 });
 

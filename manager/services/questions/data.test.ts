@@ -131,7 +131,7 @@ test('separate copies are no consent to split a database that its node has found
     return ask(cluster, { db: db(2) });
   };
   assert.equal(await askAfterReport(''), '');
-  assert.match(await askAfterReport('PostgreSQL'), /^SPLIT_DATA db: replicas on other nodes get an empty/);
+  assert.match(await askAfterReport('PostgreSQL'), /^SPLIT_DATA db: replicas on other nodes get a separate copy/);
 });
 
 test('replicas ask before they split or leave a volume that has been written to', async () => {
@@ -148,7 +148,7 @@ test('replicas ask before they split or leave a volume that has been written to'
   await cluster.change({ action: 'update', kind: 'node', object });
   assert.equal(await ask(cluster, { web: uploads(two) }), '');
   const copies = uploads({ ...two, volumes: [{ source: 'data', separate_copies: true }] });
-  assert.match(await ask(cluster, { web: copies }), /^SPLIT_DATA web: replicas on other nodes get an empty/);
+  assert.match(await ask(cluster, { web: copies }), /^SPLIT_DATA web: replicas on other nodes get a separate copy/);
   for (const policy of [{ shared_by_tasks: true }, { on_loss: 'empty' }] as const)
     assert.equal(await ask(cluster, { web: uploads({ ...two, volumes: [{ source: 'data', ...policy }] }) }), '');
   const pinned = uploads(two, ['node.hostname==h1']);

@@ -25,6 +25,7 @@ export const toPreviewProposal = (view: StoreView, request: PreviewRequest): Cha
   ...(request.stack !== undefined && {
     deploy: {
       stack: request.stack,
+      orphans: request.orphans?.values ?? [],
       sources: request.sources ?? null,
     },
   }),
@@ -42,6 +43,13 @@ export const toDeployProposal = (view: StoreView, request: DeployStackRequest): 
   skipsBackup: request.skip_backup ?? false,
   deploy: {
     stack: request.stack,
+    orphans: listOrphans(view, request),
     sources: request.sources,
   },
 });
+
+function listOrphans(view: StoreView, request: DeployStackRequest): string[] {
+  const { stack, services, remove_services, inactive_services } = request;
+  const named = [...services.map(({ spec }) => spec?.name), ...remove_services, ...(inactive_services?.values ?? [])];
+  return Array.from(view.services.byStack(stack), ({ spec }) => spec.name).filter((name) => !named.includes(name));
+}

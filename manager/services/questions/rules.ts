@@ -15,7 +15,7 @@ import { findPortTakeovers } from './port-takeover.js';
 import { findRenamedStack } from './renamed-stack.js';
 import { findOmittedFiles, findOtherRepository, findReplacedEdit, findUnselectedServices } from './sources.js';
 import { findChangedVariables, findEmptyVariables, findRereadValues } from './variables.js';
-import { findDroppedVolumeOptions, findForeignVolumes, findUnrestoredBackups } from './volumes.js';
+import { findForeignVolumes, findSplitData, findUnrestoredBackups } from './volumes.js';
 
 /** In the order in which users read the questions. */
 const RULES: readonly QuestionRule[] = [
@@ -43,7 +43,7 @@ const RULES: readonly QuestionRule[] = [
   findRenamedStack,
   findUnrestoredBackups,
   findForeignVolumes,
-  findDroppedVolumeOptions,
+  findSplitData,
   findKeycloakOverlaps,
   findNewAmbiguousNames,
 ];

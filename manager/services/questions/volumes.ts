@@ -1,13 +1,11 @@
 /** Asks about volumes that would have other data than their file suggests. */
 import { hasStackPrefix } from '../../../model/access/volume-owners.js';
-import { classifyStorage } from '../../../model/directories/storage.js';
 import { createQuestion } from '../../../model/questions/question.js';
-import { listLocalVolumes } from '../../../model/service/local-volumes.js';
 import { listMountedVolumes } from '../../../model/stack/own-volumes.js';
 import { writesToVolume } from '../../../model/volume/names.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
-import { hasLocalData } from '../../../model/warnings/volume-context.js';
-import type { Mount } from '../../../proto/types.js';
+import { selectQuestions } from '../../../model/warnings/risk.js';
+import { listSplitRisks } from '../../rules/datasets/split.js';
 import type { QuestionRule } from './context.js';
 
 /**
@@ -40,24 +38,7 @@ export const findUnrestoredBackups: QuestionRule = ({ deploy }, { view }) => {
   return [createQuestion('EMPTY_DATA', [deploy.stack], text)];
 };
 
-/** A tmpfs keeps no data. */
-const hasStorageOptions = (mount: Mount): boolean =>
-  Object.keys(mount.volume_options?.driver_config?.options ?? {}).length > 0 &&
-  classifyStorage(mount).kind !== 'memory';
-
-/** A mount without options accepts any existing volume of its name, since somebody may have created that by hand. */
-export const findDroppedVolumeOptions: QuestionRule = ({ services }, { view }) =>
-  services.flatMap(({ spec, before }) => {
-    const withOptions = before?.task_template.container_spec.mounts.filter(hasStorageOptions) ?? [];
-    return listLocalVolumes(spec.task_template)
-      .filter((source) => withOptions.some((mount) => mount.source === source))
-      // The options have never applied to a volume that was local before them.
-      .filter((source) => ![...view.volumes.byName(source)].some(hasLocalData))
-      .map((source) =>
-        createQuestion(
-          'SPLIT_DATA',
-          [spec.name],
-          `${spec.name}: nodes that have the volume ${source} keep its driver options, and other nodes create an empty one. To use a local volume everywhere, give it another name`,
-        ),
-      );
-  });
+export const findSplitData: QuestionRule = ({ services, removed, deploy }, { view }) => {
+  const specs = services.map(({ spec }) => spec);
+  return selectQuestions(listSplitRisks(view, { specs, remove_services: removed, orphans: deploy?.orphans ?? [] }));
+};

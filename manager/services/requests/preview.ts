@@ -4,6 +4,8 @@ import { forEachInSteps, mapInSteps, type PausableWork } from '../../../lib/slic
 import { computeAddressUsage } from '../../../model/health/networks.js';
 import { hasVirtualIps, usesMesh } from '../../../model/network/needs.js';
 import { withAllRoutes } from '../../../model/route/service-routes.js';
+import { toDataWarning } from '../../../model/warnings/data-directories.js';
+import { selectWarnings } from '../../../model/warnings/risk.js';
 import type { PreviewRequest } from '../../../proto/gen/swarm/v1/PreviewRequest.js';
 import type { PreviewResponse } from '../../../proto/gen/swarm/v1/PreviewResponse.js';
 import type { ServicePreview } from '../../../proto/gen/swarm/v1/ServicePreview.js';
@@ -11,6 +13,7 @@ import { makeNetwork, makeService, makeServiceSpec } from '../../../proto/object
 import type { Service, ServiceSpec } from '../../../proto/types.js';
 import { findSharingProblems } from '../../rules/datasets/sharing-problems.js';
 import { findDataRisks } from '../../rules/datasets/changes.js';
+import { listSplitRisks } from '../../rules/datasets/split.js';
 import { selectFurtherDowntimes } from '../../rules/disruption/upgrade-backup.js';
 import { withRegistryCredentials } from '../../rules/specs/registry-auth.js';
 import { withStoredIds } from '../../rules/validate/against-stored.js';
@@ -116,6 +119,7 @@ export function* previewServiceChanges(
     data_problems: [
       ...sharingProblems,
       ...warnings,
+      ...selectWarnings(listSplitRisks(view, change)).map(toDataWarning),
       ...listTmpfsWarnings(view, { ...request, specs }),
       ...listAutoRestoreWarnings(view, specs),
     ],
