@@ -6,7 +6,7 @@ import type { Node, Service, ServiceSpec } from '../../proto/types.js';
 import type { ServerKind } from '../directories/servers.js';
 import { toWorkload } from '../directories/sharing.js';
 import { classifyStorage, type MountStorage } from '../directories/storage.js';
-import { isSameLocation, type TrackedMount } from '../directories/write-records.js';
+import { containsLocation, isSameLocation, type TrackedMount } from '../directories/write-records.js';
 import { isDeclaredShared, mayHaveData } from '../host-paths/binds.js';
 import { cleanPath } from '../host-paths/entries.js';
 import { listLocalVolumes } from '../service/local-volumes.js';
@@ -14,6 +14,7 @@ import { isJob } from '../service/mode.js';
 import { isSharedBy, isSoleUser, resolveSharing } from '../volume/binding.js';
 import { isServiceBoundTo } from '../volume/copies.js';
 import { declaresCopies, withSharedVolumes } from '../volume/default-sharing.js';
+import { isNamedBySlot } from '../volume/names.js';
 import { buildFirstSlotTask } from '../volume/policy.js';
 import { hasLocalData, listAllowedNodes } from '../warnings/volume-context.js';
 import { StackComparison, type ComparisonView, type ProposedServices } from './comparison.js';
@@ -141,6 +142,21 @@ function judgeMount(view: DataView, change: MountChange): SplitDirectory | undef
   if (isDeclared) return wasOneCopy && (isDatabase || ownData.length > 0) ? { ...facts, kind: 'split' } : undefined;
   if (isDatabase || data.length > 0) return { ...facts, kind: 'split' };
   return mount.isWritable || (mount.volume !== '' && writers.length > 0) ? { ...facts, kind: 'unwritten' } : undefined;
+}
+
+/**
+ * Returns a directory with data that the `earlier` version of a service has, and `spec` lacks, if its tasks are meant
+ * to see the same files there.
+ */
+export function findLeftCommonMount(earlier: ServiceSpec, spec: ServiceSpec): TrackedMount | undefined {
+  const [old, next] = [getServiceMounts(earlier), getServiceMounts(spec)];
+  const task = buildFirstSlotTask(earlier);
+  const hasOwnCopy = (mount: TrackedMount): boolean =>
+    isNamedBySlot(mount.source, task) ||
+    (!isSoleUser(spec, mount.source, task) && asksForCopies(spec, next.findAt(mount.target) ?? mount));
+  return old.writable.find(
+    (mount) => old.holdsData(mount) && !hasOwnCopy(mount) && !next.all.some((each) => containsLocation(each, mount)),
+  );
 }
 
 const findSameMounts = (spec: ServiceSpec, mount: TrackedMount): TrackedMount[] =>

@@ -10,11 +10,16 @@ import {
   type DataBinding,
   type Rebinding,
 } from '../../../model/dataset/rebind.js';
+import { findLeftCommonMount } from '../../../model/dataset/split.js';
 import { describeLackedData, explainLeftData } from '../../../model/dataset/text.js';
 import { listOwnUses, type DataUse } from '../../../model/dataset/use.js';
+import { formatLocation, type TrackedMount } from '../../../model/directories/write-records.js';
 import { CONSENT_FLAGS } from '../../../model/questions/consent.js';
 import { createQuestion, createQuestionError, type Question } from '../../../model/questions/question.js';
+import type { TaskError } from '../../../model/reasons.js';
 import { isSameTaskTemplate } from '../../../model/revision/version.js';
+import { keepsStableVersion } from '../../../model/service/canary.js';
+import { hasMounts } from '../../../model/service/local-volumes.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import { toDataWarning } from '../../../model/warnings/data-directories.js';
 import { createWarning } from '../../../model/warnings/warning.js';
@@ -149,7 +154,24 @@ export function awaitsWriteReport(view: StoreView, { spec }: Service): boolean {
 export function mayContinueWith(view: StoreView, stored: Service, spec: ServiceSpec): boolean {
   const runsVersion = (task: Task): boolean =>
     task.status.state === 'running' && isDesiredToRun(task) && isSameTaskTemplate(task.spec, spec.task_template);
-  return mayRollBackTo(view, spec) || [...view.tasks.byService(stored.id)].some(runsVersion);
+  if (mayRollBackTo(view, spec)) return true;
+  return !findLeftMount(stored, spec) && [...view.tasks.byService(stored.id)].some(runsVersion);
+}
+
+/** Canaries are there to run beside the earlier version. */
+const findLeftMount = (stored: Service, earlier: ServiceSpec): TrackedMount | undefined =>
+  keepsStableVersion(stored) ? undefined : findLeftCommonMount(earlier, stored.spec);
+
+/**
+ * Returns why a task of an earlier version must stop before its turn in the update: its service has begun to serve from
+ * another directory. Requests would otherwise get either data, for as long as the update is slow or paused.
+ */
+export function findSupersededDataError(view: StoreView, stored: Service, task: Task): TaskError | undefined {
+  if (!hasMounts(task) || task.spec_version.index === stored.spec_version.index) return undefined;
+  const earlier = { ...stored.spec, task_template: task.spec };
+  const left = findLeftMount(stored, earlier);
+  if (!left || mayRollBackTo(view, earlier)) return undefined;
+  return { err: `its service has left the ${formatLocation(left)}`, reason_code: 'volume_replaced' };
 }
 
 /** Throws ROLLBACK_NEEDS_CONSENT. */

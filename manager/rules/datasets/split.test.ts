@@ -6,7 +6,7 @@ import { formatRisks } from '../../../model/warnings/testing/cluster.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import { on, server } from '../../testing/database-servers.js';
 import { app, Shop } from '../../testing/shop.js';
-import { specOf, type SpecOverrides } from '../../testing/volume-cluster.js';
+import { specOf, VolumeCluster, type SpecOverrides } from '../../testing/volume-cluster.js';
 import { listSplitRisks } from './split.js';
 
 const replicas = (count: number): SpecOverrides => ({ mode: { replicated: { replicas: count } } });
@@ -83,3 +83,39 @@ test('split: without data, a database asks, and another program is warned unless
   for (const path of ['/', '/var/run/docker.sock', '/srv/app.sock', '/dev/', '/tmp/x', '/etc/localtime', '/proc'])
     assert.equal(plan(shop, app('web', path, TWO)), '', path);
 });
+
+const listServed = (cluster: VolumeCluster): string[] =>
+  cluster
+    .tasks('web')
+    .filter(({ status }) => status.state === 'running')
+    .map(({ spec }) => spec.container_spec.mounts[0]?.source ?? '')
+    .sort();
+
+for (const order of ['stop_first', 'start_first'] as const) {
+  const onVolume = (source: string, policy: object): SpecOverrides => ({
+    ...replicas(3),
+    update_config: { parallelism: 1, order, delay: 60e9 },
+    mounts: [source],
+    volumes: [{ source, ...policy }],
+  });
+
+  test(`split: under ${order}, no replica stays on a volume once another one serves its successor`, async () => {
+    const cluster = await VolumeCluster.start();
+    await cluster.deploy('web', onVolume('old', { shared_by_tasks: true }));
+    await cluster.settle(60_000);
+    cluster.starts = () => false;
+    await cluster.deploy('web', onVolume('new', { shared_by_tasks: true }));
+    assert.ok(listServed(cluster).length >= 2);
+    cluster.starts = () => true;
+    await cluster.settle();
+    assert.deepEqual(listServed(cluster), ['new', 'new', 'new']);
+  });
+
+  test(`split: under ${order}, replicas with their own copies get another volume one by one`, async () => {
+    const cluster = await VolumeCluster.start();
+    await cluster.deploy('web', onVolume('old', { separate_copies: true }));
+    await cluster.settle(60_000);
+    await cluster.deploy('web', onVolume('new', { separate_copies: true }));
+    assert.deepEqual(listServed(cluster).slice(0, 3), ['new', 'old', 'old']);
+  });
+}

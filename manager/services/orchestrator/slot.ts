@@ -20,6 +20,7 @@ import { compareStates, isAtLeast, isDesiredToRun } from '../../../model/task/st
 import { hasUnconfirmedEnd } from '../../../model/task/writing.js';
 import type { Service, Task } from '../../../proto/types.js';
 import { findOlderDataError } from '../../rules/datasets/admit.js';
+import { findSupersededDataError } from '../../rules/datasets/changes.js';
 import { mayRunBesideSuccessors } from '../../rules/placement/draining.js';
 import { computeHeadStartDelay } from '../../rules/tasks/head-start.js';
 import { STOPPED_FIRST, type ReconcilePlan, type TaskSlot } from '../../rules/tasks/plan.js';
@@ -193,6 +194,7 @@ export function reconcileSlot(plan: ReconcilePlan, storedService: Service, slot:
       (task === desiredTasks.at(-1) && lacksAnonymousVolume(task, service.spec, view)) ||
       findPodStopReason(plan, task) ||
       wouldOpenNewerData(view, storedService, task) ||
+      findSupersededDataError(view, storedService, task) ||
       isMisplaced(task, service, view, stranded.has(task)) ||
       (task.status.state === 'new' && isTaskOutdated(task, service, view)),
   );
@@ -291,7 +293,8 @@ function replaceTasks(
   for (const task of obsolete) {
     const isUnfit = !hasTerminated(task) && violatesPlacement(task, service, view);
     const nodeError = isUnfit ? NODE_UNFIT : isStuckStarting(task, service, view) ? NODE_UNHEALTHY : undefined;
-    const cause = findVolumeStopReason(task, service, view) ?? findPodStopReason(plan, task) ?? nodeError;
+    const dataError = hasTerminated(task) ? undefined : findSupersededDataError(view, service, task);
+    const cause = findVolumeStopReason(task, service, view) ?? dataError ?? findPodStopReason(plan, task) ?? nodeError;
     stopTask(plan, task, isUnstartedOnLostNode(task, view) ? NEVER_STARTED : cause);
   }
   // With start-first, the old task waits for its successor to run. A successor that has already completed its work has
