@@ -16,7 +16,7 @@ import { readStackLabel } from '../labels.js';
 import { keepsAnonymousVolume } from '../volume/anonymous.js';
 import { buildFirstSlotTask } from '../volume/policy.js';
 import { hasLocalData } from '../warnings/volume-context.js';
-import { findLastUse, getDataEpoch, isData } from './admit.js';
+import { findLastUse, getDataEpoch, hasServed, isData } from './admit.js';
 import { isSameDataFolder, type ServiceChange, type StackComparison } from './comparison.js';
 import { toLocation } from './reports.js';
 import { getServiceMounts, isBelow, keepsFiles, type ServiceMounts } from './service-mounts.js';
@@ -115,9 +115,11 @@ function findReturn({ view }: StackComparison, change: ServiceChange, mount: Tra
     !earlier.includes(use) &&
     !keepsFiles(view, mount, use);
   const rank = (use: DataUse): number => 2 * Number(isData(view, mounts, use)) + Number(use.target === mount.target);
+  // An automatic rollback minds only served data, so a later directory without any must not stand in for that.
+  const isServed = (use: DataUse): number => Number(hasServed(view, mounts, use, older?.bound_epoch ?? 0));
   const [left] = uses
     .filter((use) => (!isKept(use) || isDisplaced(use)) && !use.is_cache && isInPlace(use) && isLater(use))
-    .sort((a, b) => rank(b) - rank(a) || b.bound_epoch - a.bound_epoch);
+    .sort((a, b) => isServed(b) - isServed(a) || rank(b) - rank(a) || b.bound_epoch - a.bound_epoch);
   if (!left || (rank(left) === 0 && !arePathsNested(left.target, mount.target))) return undefined;
   return { kind: isData(view, mounts, left) ? 'older' : 'older_files', spec: mounts.spec, mount, older, left };
 }

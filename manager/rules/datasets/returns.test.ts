@@ -118,3 +118,11 @@ test('returns: what a task has written after a restore of the managers is not le
   await shop.report('old', {});
   assert.ok(isOlder(shop, db('new:/db')));
 });
+
+test('returns: a directory in which nothing has served does not hide an earlier one from a rollback', async () => {
+  const shop = await serve(db('first:/db'), db('second:/db'));
+  shop.cluster.starts = () => false;
+  await shop.run(db('third:/db'), 'changed');
+  assert.deepEqual(shop.listRefused([db('first:/db')]), ['user', 'rollback']);
+  assert.deepEqual(shop.listRefused([db('second:/db')]), ['user']);
+});
