@@ -1,16 +1,19 @@
 /**
- * Asks before a change leaves the data of anonymous volumes behind: another mount takes their path, or their node runs
- * 0.24.0, and so reports no volume for a slot to keep.
+ * Asks before a change leaves the data of anonymous volumes behind: another mount takes their path, their service gets
+ * another name, or their node runs 0.24.0, and so reports no volume for a slot to keep.
  */
 import { formatShortList } from '../../../lib/short-list.js';
+import { hasBuiltImage, haveSameCommand, haveSameImage } from '../../../model/directories/programs.js';
 import { ANONYMOUS_VOLUMES_LEVEL } from '../../../model/features/levels.js';
 import { getNodeName } from '../../../model/node/name.js';
+import type { ChangeProposal } from '../../../model/questions/proposal.js';
 import { createQuestion, type Question } from '../../../model/questions/question.js';
 import { isSameTaskTemplate } from '../../../model/revision/version.js';
 import { isJob } from '../../../model/service/mode.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import { formatRoundedBytes } from '../../../model/usage/disks.js';
 import {
+  allowsAnonymousVolume,
   formatCacheAdvice,
   isCacheVolume,
   keepsAnonymousVolume,
@@ -18,7 +21,7 @@ import {
   RETENTION_DAYS_TEXT,
 } from '../../../model/volume/anonymous.js';
 import { findMemoryStore } from '../../../model/volume/write-gaps.js';
-import { listAllowedNodes } from '../../../model/warnings/volume-context.js';
+import { hasLocalData, listAllowedNodes, mayHaveBeenFilled } from '../../../model/warnings/volume-context.js';
 import type { AnonymousVolume } from '../../../proto/gen/swarm/v1/AnonymousVolume.js';
 import { isSameMessage } from '../../../proto/objects.js';
 import type { ServiceSpec } from '../../../proto/types.js';
@@ -29,44 +32,110 @@ import type { QuestionRule } from './context.js';
 
 type WrittenVolume = Pick<AnonymousVolume, 'name' | 'node_id' | 'target' | 'written_bytes'>;
 
-export const findLeftAnonymousData: QuestionRule = async ({ services }, { view, cluster, call }) => {
-  const changes = services.flatMap(({ spec, before }) => {
+interface Replacement {
+  spec: ServiceSpec;
+  /** The service whose tasks it replaces, perhaps under another name. */
+  former: ServiceSpec;
+  /** Otherwise only the tasks on the nodes that its new constraints exclude. */
+  replacesAll: boolean;
+}
+
+export const findLeftAnonymousData: QuestionRule = async (proposal, { view, cluster, call }) => {
+  const replacements = proposal.services.flatMap(({ spec, before }): Replacement | Replacement[] => {
     // Like its container, the volume of a job's task is meant to end with it.
-    if (!before || isJob(spec)) return [];
+    if (isJob(spec)) return [];
+    if (!before) return listFormerServices(view, proposal, spec).map((former) => ({ spec, former, replacesAll: true }));
     const [old, next] = [before.task_template, withStoredIds(view, spec).task_template];
     const replacesAll =
       next.force_update !== old.force_update ||
       !isSameTaskTemplate({ ...old, placement: null }, { ...next, placement: null });
     return replacesAll || !isSameMessage(old.placement?.constraints ?? [], next.placement?.constraints ?? [])
-      ? { spec, replacesAll }
+      ? { spec, former: before, replacesAll }
       : [];
   });
-  if (changes.length === 0) return [];
-  const request = { services: changes.map(({ spec }) => spec.name), node_ids: [] };
-  const { volumes } = await cluster.listAnonymousVolumes(request, call);
-  return changes.flatMap(({ spec, replacesAll }) => {
+  if (replacements.length === 0) return [];
+  const names = replacements.map(({ former }) => former.name).filter((name) => view.services.byName(name));
+  const request = { services: [...new Set(names)], node_ids: [] };
+  const { volumes } = names.length > 0 ? await cluster.listAnonymousVolumes(request, call) : { volumes: [] };
+  return replacements.flatMap((replacement) => {
+    const { spec, former, replacesAll } = replacement;
     const keptNodes = replacesAll ? [] : listAllowedNodes(spec, { nodes: [...view.nodes.values()] });
     const reported = volumes.filter(
-      ({ service, is_written, target }) => service === spec.name && is_written && !isDispensable(spec, target),
+      ({ service, is_written, target }) => service === former.name && is_written && !isDispensable(spec, target),
     );
-    const kept = listKeptVolumes(view, spec).filter(({ name }) => !reported.some((volume) => volume.name === name));
+    const kept = listKeptVolumes(view, replacement).filter(({ name }) => !reported.some((each) => each.name === name));
+    // A new service may bring data of its own, or mount the anonymous volume by its name.
+    const isUpdate = view.services.byName(spec.name) !== undefined;
     const written = [...reported, ...kept]
-      .filter(({ node_id, target }) => !keepsAnonymousVolume(spec, target) || !reportsVolumes(view, node_id))
-      .filter(({ node_id }) => !keptNodes.some(({ id }) => id === node_id));
+      .filter(({ node_id, target }) => !keepsVolume(replacement, target) || !reportsVolumes(view, node_id))
+      .filter(({ node_id }) => !keptNodes.some(({ id }) => id === node_id))
+      .filter(
+        ({ target }) => isUpdate || ![...view.volumes.byName(findNamedVolume(spec, target))].some(mayHaveBeenFilled),
+      );
     return [...Map.groupBy(written, ({ target }) => normalizeMountTarget(target))].map(([target, copies]) =>
-      askAboutData(view, spec, target, copies),
+      askAboutData(view, replacement, target, copies),
     );
   });
 };
 
-/** A stopped service has none, since its user has probably copied them. */
-const listKeptVolumes = (view: StoreView, spec: ServiceSpec): WrittenVolume[] =>
-  [...view.tasks.byService(view.services.byName(spec.name)?.id ?? '')]
-    .filter(isDesiredToRun)
-    .flatMap(({ anonymous_volumes }) => anonymous_volumes.filter(({ target }) => !isCacheVolume(spec, target)))
-    .flatMap(({ name, target }) =>
-      [...view.volumes.byName(name)].map(({ node_id }) => ({ name, node_id, target, written_bytes: 0 })),
-    );
+const keepsVolume = ({ spec, former }: Replacement, target: string): boolean =>
+  spec.name === former.name && keepsAnonymousVolume(spec, target);
+
+/**
+ * Returns the services that the stack has had, that its file lacks, and whose place a new service may take. One that an
+ * earlier deploy has given a successor was asked about then.
+ */
+function listFormerServices(
+  view: StoreView,
+  { deploy, services, removed }: ChangeProposal,
+  spec: ServiceSpec,
+): ServiceSpec[] {
+  const files = (deploy ? view.stackRevisions.byStack(deploy.stack) : []).map((revision) => revision.services);
+  const lastSpecs = new Map(files.flat().map((each) => [each.name, each]));
+  return [...lastSpecs.values()].filter((former) => {
+    const { name } = former;
+    if (name === spec.name) return [...view.volumes.byOwner(name)].length > 0;
+    const stays = view.services.byName(name)
+      ? !removed.includes(name) && !deploy?.orphans?.includes(name)
+      : services.some((each) => each.spec.name === name);
+    if (stays || isJob(former)) return false;
+    const [last = [], ...later] = files.slice(files.findLastIndex((file) => file.includes(former)));
+    const isSuccessor = (each: ServiceSpec): boolean =>
+      !last.some((peer) => peer.name === each.name) && mayContinue(view, former, each);
+    return isSuccessor(spec) && !later.flat().some(isSuccessor);
+  });
+}
+
+/** A guess: it runs the same program, or has a mount where the former service has kept its data. */
+function mayContinue(view: StoreView, former: ServiceSpec, spec: ServiceSpec): boolean {
+  const [old, next] = [former.task_template.container_spec, spec.task_template.container_spec];
+  const targets = Array.from(view.volumes.byOwner(former.name), ({ anonymous }) => anonymous?.target);
+  return (
+    ((haveSameImage(old, next) || [old, next].every(hasBuiltImage)) && haveSameCommand(old, next)) ||
+    next.mounts.some(({ target, read_only }) => !read_only && targets.includes(normalizeMountTarget(target)))
+  );
+}
+
+/** A user who has stopped the service before it gets a mount has probably copied the data there. */
+function listKeptVolumes(view: StoreView, { spec, former }: Replacement): WrittenVolume[] {
+  const stored = view.services.byName(former.name);
+  const tasks = [...view.tasks.byService(stored?.id ?? '')].filter(isDesiredToRun);
+  const isCopied = (target: string): boolean =>
+    stored !== undefined && tasks.length === 0 && !allowsAnonymousVolume(spec.task_template, target);
+  return [...view.volumes.byOwner(former.name)].filter(hasLocalData).flatMap(({ name, node_id, anonymous }) => {
+    const target = anonymous?.target ?? '';
+    const isInUse = tasks.some(({ anonymous_volumes }) => anonymous_volumes.some((each) => each.name === name));
+    const isKept = tasks.length > 0 ? isInUse : keepsAnonymousVolume(former, target);
+    return isKept && !isCacheVolume(spec, target) && !isCopied(target)
+      ? { name, node_id, target, written_bytes: 0 }
+      : [];
+  });
+}
+
+const findNamedVolume = ({ task_template }: ServiceSpec, target: string): string =>
+  task_template.container_spec.mounts.find(
+    (mount) => mount.type === 'volume' && normalizeMountTarget(mount.target) === target,
+  )?.source ?? '';
 
 function reportsVolumes(view: StoreView, nodeId: string): boolean {
   const node = view.nodes.get(nodeId);
@@ -82,27 +151,28 @@ function isDispensable(spec: ServiceSpec, target: string): boolean {
   return isCacheVolume(spec, target) || (!isNamed && findMemoryStore(container, target)?.isRedis === true);
 }
 
-function askAboutData(view: StoreView, spec: ServiceSpec, target: string, copies: WrittenVolume[]): Question {
+function askAboutData(view: StoreView, replacement: Replacement, target: string, copies: WrittenVolume[]): Question {
+  const { spec, former } = replacement;
   const getHost = ({ node_id }: WrittenVolume): string => {
     const node = view.nodes.get(node_id);
     return node ? getNodeName(node) : node_id;
   };
   const largest = copies.reduce((a, b) => (b.written_bytes > a.written_bytes ? b : a));
-  const mount = spec.task_template.container_spec.mounts.find((each) => normalizeMountTarget(each.target) === target);
-  const named = mount?.type === 'volume' ? mount.source : '';
+  const named = findNamedVolume(spec, target);
   const copy = `"swarm volume cp ${getHost(largest)}:${largest.name} ${getHost(largest)}:${named || 'NAME'}"`;
   const bytes = copies.reduce((sum, { written_bytes }) => sum + written_bytes, 0);
   const period = view.volumes.get(largest.name) ? '' : ` for ${RETENTION_DAYS_TEXT}`;
   const copyAdvice = named
     ? `To take it along, first stop the service and run ${copy}`
     : `To take it along, first stop the service, run ${copy}, and mount that volume there. ${formatCacheAdvice([target])}`;
-  const remedy = keepsAnonymousVolume(spec, target)
+  const owner = former.name === spec.name ? '' : ` of ${former.name}`;
+  const remedy = keepsVolume(replacement, target)
     ? 'To keep it, first run "swarm upgrade", so that its node and all managers have this version'
     : copyAdvice;
   return createQuestion(
     'ANONYMOUS_DATA',
     [spec.name],
-    `${spec.name}: its new tasks start without the data${bytes > 0 ? ` (${formatRoundedBytes(bytes)})` : ''} in the anonymous volume at ${target}, ` +
+    `${spec.name}: its new tasks start without the data${bytes > 0 ? ` (${formatRoundedBytes(bytes)})` : ''}${owner} in the anonymous volume at ${target}, ` +
       `which stays on ${formatShortList([...new Set(copies.map(getHost))])}${period}. ${remedy}`,
   );
 }

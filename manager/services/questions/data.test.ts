@@ -71,6 +71,35 @@ async function startWithRemovedStack(stack: string, others: string[] = []): Prom
   return cluster;
 }
 
+test("a deploy asks before a new service continues another one without that one's anonymous volume", async () => {
+  const labels = { [STACK_LABEL]: 'shop' };
+  const [plain, named] = [running({ image: 'app:1' }, { labels }), inStack('shop')];
+  const cluster = await start({ shop_web: plain });
+  const addFile = (byService: Record<string, SpecOverrides>): Promise<void> => {
+    const number = cluster.view.stackRevisions.byStack('shop').length + 1;
+    const services = Object.entries(byService).map(([name, overrides]) => specOf(name, overrides));
+    const object = makeStackRevision({ id: `shop.${number}`, stack: 'shop', number, state: 'succeeded', services });
+    return cluster.change({ action: 'create', kind: 'stack_revision', object });
+  };
+  await addFile({ shop_web: plain });
+  const task = cluster.task('shop_web');
+  const status = { ...task.status, written_anonymous_volumes: [{ name: 'a'.repeat(64), target: '/data' }] };
+  await cluster.change({ action: 'update', kind: 'task', object: { ...task, status } });
+  const deploy = (byService: Record<string, SpecOverrides>) => ask(cluster, byService, { stack: 'shop' });
+
+  const question = /^ANONYMOUS_DATA shop_\w+: .* anonymous volume at \/data, which stays on h1/;
+  assert.match(await deploy({ shop_site: named }), question);
+  assert.match(await deploy({ shop_site: plain }), question);
+  assert.equal(await deploy({ shop_web: plain, shop_site: named }), '');
+  assert.equal(await deploy({ shop_other: running({ image: 'other:1' }, { labels }) }), '');
+  await cluster.remove('shop_web');
+  assert.match(await deploy({ shop_site: plain }), question);
+  assert.match(await deploy({ shop_web: named }), question);
+  assert.equal(await deploy({ shop_web: plain }), '');
+  await addFile({ shop_site: named });
+  assert.equal(await deploy({ shop_site: named }), '');
+});
+
 test('a removed stack that returns under another name asks, but not a preview or another project', async () => {
   const deploy = (cluster: VolumeCluster, stack: string, existing: string[] = []): Promise<string> =>
     ask(cluster, { [`${stack}_db`]: inStack(stack) }, { stack, existing });
