@@ -28,3 +28,24 @@ test("anonymous volumes: a new mount that hides a folder of a slot's volume is a
   await c.settle(60_000);
   assert.deepEqual([c.shown('web'), shop.plan(withMount('/data/uploads', 'app:2'))], ['running on h1', '']);
 });
+
+test("anonymous volumes: another data folder in a slot's volume is asked about, and stops a rollback once it has served", async () => {
+  const target = '/var/lib/postgresql/data';
+  const withFolder = (path: string): ServiceSpec =>
+    specOf('db', { task_template: { container_spec: { image: 'postgres:17', env: [`PGDATA=${path}`] } } });
+  const shop = await Shop.start();
+  const c = shop.cluster;
+  const [first, second] = [withFolder(target), withFolder(`${target}/next`)];
+  await shop.write(first);
+  const task = c.task('db');
+  const status = { ...task.status, written_anonymous_volumes: [{ name: 'a'.repeat(64), target }] };
+  await c.change({ action: 'update', kind: 'task', object: { ...task, status } });
+
+  assert.equal(shop.plan(first), '');
+  assert.match(shop.plan(withFolder('/elsewhere')), /would run without its data/);
+  assert.match(shop.plan(second), /new volume a{64} \(data folder next\) .* starts empty/);
+  await assert.rejects(shop.write(second, { acceptsEmptyData: false }), { code: 'EMPTY_DATA' });
+  await shop.write(second);
+  await c.settle(60_000);
+  assert.deepEqual([shop.plan(second), shop.listRefused([first])], ['', ['user', 'rollback']]);
+});

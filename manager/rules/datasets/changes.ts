@@ -27,6 +27,7 @@ import type { DataProblem } from '../../../proto/gen/swarm/v1/DataProblem.js';
 import type { Service, ServiceSpec, Task } from '../../../proto/types.js';
 import type { StoreMoment, StoreView } from '../../store/types.js';
 import { findAwaitedData } from './admit.js';
+import { findLeftAnonymousFolders } from './anonymous-folders.js';
 import { describeOlderDatabase, findOlderDatabases } from './older-databases.js';
 import { storesDatasets, withDatasets } from './view.js';
 
@@ -59,6 +60,7 @@ export function findDataRisks(moment: StoreMoment, proposed: ProposedServices, a
   const risks = listRisks(moment, rebindServices(moment, proposed, actor));
   const { view } = moment;
   for (const spec of proposed.specs) {
+    risks.questions.push(...askAboutAnonymousFolders(moment, spec));
     const stored = view.services.byName(spec.name);
     if (!stored) continue;
     risks.questions.push(...askAboutDatabases(view, stored, spec, actor, proposed.specs));
@@ -70,7 +72,7 @@ export function findDataRisks(moment: StoreMoment, proposed: ProposedServices, a
   return risks;
 }
 
-function listRisks(moment: StoreMoment, { findings }: Rebinding): DataRisks {
+function listRisks(moment: StoreMoment, { findings }: Pick<Rebinding, 'findings'>): DataRisks {
   const risks: DataRisks = { questions: [], warnings: [] };
   for (const finding of findings) {
     const [code, text] = [getConsentCode(moment.view, finding), explainLeftData(moment, finding)];
@@ -80,6 +82,9 @@ function listRisks(moment: StoreMoment, { findings }: Rebinding): DataRisks {
   }
   return risks;
 }
+
+const askAboutAnonymousFolders = (moment: StoreMoment, spec: ServiceSpec): Question[] =>
+  listRisks(moment, { findings: findLeftAnonymousFolders(moment.view, spec) }).questions;
 
 /** A release that was never ready must still roll back. */
 const askAboutDatabases = (
@@ -126,6 +131,7 @@ export function withDataBinding(
   const open = [
     ...(rebinding ? listRisks(moment, rebinding).questions : []),
     ...(stored && !revisionChange ? askAboutDatabases(view, stored, spec, actor) : []),
+    ...(revisionChange ? [] : askAboutAnonymousFolders(moment, spec)),
   ].filter(({ code }) => !(code === 'OLDER_DATA' ? acceptsOlderData : acceptsEmptyData || revisionChange));
   if (open.length > 0) throw createQuestionError(open);
 
