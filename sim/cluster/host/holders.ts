@@ -35,7 +35,7 @@ export class Holders {
   } satisfies Partial<Handlers>;
 
   /** Throws what restic on `client` would. A repository of a user's target is always there. */
-  open({ held, target }: ResticRepository, client: Host, { create = false, addedBytes = 0 } = {}): void {
+  open({ held, target, volumeId }: ResticRepository, client: Host, { create = false, addedBytes = 0 } = {}): void {
     if (!held) return;
     const { members, network } = this.#cluster;
     const holder = members.find(({ id }) => id === held.nodeId);
@@ -48,6 +48,8 @@ export class Holders {
       ? holder.disk.repositories.getOrInsert(held.id, password)
       : holder.disk.repositories.get(held.id);
     if (known === undefined) throw swarmError('REPOSITORY_MISSING', { address: held.id });
+    // The managers try their password on a folder without a subject, which may be another swarm's.
+    if (known !== password && volumeId === held.id) throw swarmError('REPOSITORY_PASSWORD', { address: held.id });
     if (known !== password || password === '') throw new Error(`the repository ${held.id} has got a wrong password`);
   }
 
