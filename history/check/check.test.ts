@@ -49,6 +49,13 @@ test('history checker: an offer also accepts the loss that its problem describes
   assert.deepEqual(judgeStatus('A problem', `  ${loss}`, '', 'Another problem', advice), ['lost numbers']);
 });
 
+test('history checker: the restore of a folder allows the volume that is bound to it', () => {
+  const runs = [database('a', 'h2:/srv/db1', 0, 102, 'h2'), database('b', 'h1:/srv/db1', 102)];
+  const restore = (folder: string) => command(100, 'node restore h2', `~ folder ${folder} (on h1)\nContinue? [y/N]`);
+  assert.deepEqual(judge({ runs, commands: [restore('/srv/db1')] }), []);
+  assert.deepEqual(judge({ runs, commands: [restore('/srv/db2')] }), ['lost numbers']);
+});
+
 test('history checker: a consent counts only once', () => {
   const runs = [
     database('a', 'h1:volume/db1', 0, 52),

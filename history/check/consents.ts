@@ -101,8 +101,11 @@ function findScope(
     const planned = [...getOutput(command).matchAll(PLANNED_VOLUME)].map(([, name = '']) => name);
     if (getOutput(command).includes(`Stack ${stack}: backup set`))
       return { allows: () => true, isExplicit: hasAgreed(command), fallback: { source: 'backup', stack } };
-    const scope = allowSources(planned, hasAgreed(command));
-    const volume = servers.flatMap(listSources).find((source) => planned.includes(source));
+    // A volume with `o: bind` is planned as its folder.
+    const isPlanned = ({ source, directory }: RunMount): boolean =>
+      planned.some((name) => name === source || directory.endsWith(`:${name}`));
+    const sources = servers.flatMap(listData).flatMap((mount) => (isPlanned(mount) ? mount.source : []));
+    const [scope, [volume]] = [allowSources(sources, hasAgreed(command)), sources];
     return scope && volume ? { ...scope, fallback: { source: 'backup', stack, volume } } : undefined;
   }
   if (/^stack rm .*--volumes/.test(line) && args.includes(stack))
