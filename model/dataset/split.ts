@@ -18,7 +18,7 @@ import { isNamedBySlot } from '../volume/names.js';
 import { buildFirstSlotTask } from '../volume/policy.js';
 import { hasLocalData, listAllowedNodes } from '../warnings/volume-context.js';
 import { StackComparison, type ComparisonView, type ProposedServices } from './comparison.js';
-import { getServiceMounts } from './service-mounts.js';
+import { getServiceMounts, type ServiceMounts } from './service-mounts.js';
 import {
   findLastSpec,
   hasChanged,
@@ -144,19 +144,18 @@ function judgeMount(view: DataView, change: MountChange): SplitDirectory | undef
   return mount.isWritable || (mount.volume !== '' && writers.length > 0) ? { ...facts, kind: 'unwritten' } : undefined;
 }
 
-/**
- * Returns a directory with data that the `earlier` version of a service has, and `spec` lacks, if its tasks are meant
- * to see the same files there.
- */
-export function findLeftCommonMount(earlier: ServiceSpec, spec: ServiceSpec): TrackedMount | undefined {
+/** Whether only one of two versions of a service has a directory with data, which all its tasks are meant to see. */
+export function differInCommonData(earlier: ServiceSpec, spec: ServiceSpec): boolean {
   const [old, next] = [getServiceMounts(earlier), getServiceMounts(spec)];
-  const task = buildFirstSlotTask(earlier);
+  const task = buildFirstSlotTask(spec);
   const hasOwnCopy = (mount: TrackedMount): boolean =>
     isNamedBySlot(mount.source, task) ||
     (!isSoleUser(spec, mount.source, task) && asksForCopies(spec, next.findAt(mount.target) ?? mount));
-  return old.writable.find(
-    (mount) => old.holdsData(mount) && !hasOwnCopy(mount) && !next.all.some((each) => containsLocation(each, mount)),
-  );
+  const hasFurtherData = (one: ServiceMounts, other: ServiceMounts): boolean =>
+    one.writable.some(
+      (mount) => one.holdsData(mount) && !hasOwnCopy(mount) && !other.all.some((each) => containsLocation(each, mount)),
+    );
+  return hasFurtherData(old, next) || hasFurtherData(next, old);
 }
 
 const findSameMounts = (spec: ServiceSpec, mount: TrackedMount): TrackedMount[] =>

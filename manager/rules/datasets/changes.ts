@@ -10,16 +10,14 @@ import {
   type DataBinding,
   type Rebinding,
 } from '../../../model/dataset/rebind.js';
-import { findLeftCommonMount } from '../../../model/dataset/split.js';
+import { differInCommonData } from '../../../model/dataset/split.js';
 import { describeLackedData, explainLeftData } from '../../../model/dataset/text.js';
 import { listOwnUses, type DataUse } from '../../../model/dataset/use.js';
-import { formatLocation, type TrackedMount } from '../../../model/directories/write-records.js';
 import { CONSENT_FLAGS } from '../../../model/questions/consent.js';
 import { createQuestion, createQuestionError, type Question } from '../../../model/questions/question.js';
 import type { TaskError } from '../../../model/reasons.js';
 import { isSameTaskTemplate } from '../../../model/revision/version.js';
 import { keepsStableVersion } from '../../../model/service/canary.js';
-import { hasMounts } from '../../../model/service/local-volumes.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import { toDataWarning } from '../../../model/warnings/data-directories.js';
 import { createWarning } from '../../../model/warnings/warning.js';
@@ -161,23 +159,25 @@ export function mayContinueWith(view: StoreView, stored: Service, spec: ServiceS
   const runsVersion = (task: Task): boolean =>
     task.status.state === 'running' && isDesiredToRun(task) && isSameTaskTemplate(task.spec, spec.task_template);
   if (mayRollBackTo(view, spec)) return true;
-  return !findLeftMount(stored, spec) && [...view.tasks.byService(stored.id)].some(runsVersion);
+  return !splitsData(stored, spec) && [...view.tasks.byService(stored.id)].some(runsVersion);
 }
 
 /** Canaries are there to run beside the earlier version. */
-const findLeftMount = (stored: Service, earlier: ServiceSpec): TrackedMount | undefined =>
-  keepsStableVersion(stored) ? undefined : findLeftCommonMount(earlier, stored.spec);
+const splitsData = (stored: Service, earlier: ServiceSpec): boolean =>
+  !keepsStableVersion(stored) && differInCommonData(earlier, stored.spec);
 
 /**
  * Returns why a task of an earlier version must stop before its turn in the update: its service has begun to serve from
  * another directory. Requests would otherwise get either data, for as long as the update is slow or paused.
  */
 export function findSupersededDataError(view: StoreView, stored: Service, task: Task): TaskError | undefined {
-  if (!hasMounts(task) || task.spec_version.index === stored.spec_version.index) return undefined;
+  const hasMounts = [task.spec, stored.spec.task_template].some(
+    ({ container_spec }) => container_spec.mounts.length > 0,
+  );
+  if (!hasMounts || task.spec_version.index === stored.spec_version.index) return undefined;
   const earlier = { ...stored.spec, task_template: task.spec };
-  const left = findLeftMount(stored, earlier);
-  if (!left || mayRollBackTo(view, earlier)) return undefined;
-  return { err: `its service has left the ${formatLocation(left)}`, reason_code: 'volume_replaced' };
+  if (!splitsData(stored, earlier) || mayRollBackTo(view, earlier)) return undefined;
+  return { err: 'its service now has its data in another volume or folder', reason_code: 'volume_replaced' };
 }
 
 /** Throws ROLLBACK_NEEDS_CONSENT. */

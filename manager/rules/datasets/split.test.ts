@@ -111,6 +111,21 @@ for (const order of ['stop_first', 'start_first'] as const) {
     assert.deepEqual(listServed(cluster), ['new', 'new', 'new']);
   });
 
+  test(`split: under ${order}, no replica stays without a volume with which another one serves`, async () => {
+    const cluster = await VolumeCluster.start();
+    const web = onVolume('old', { shared_by_tasks: true });
+    await cluster.deploy('web', web);
+    await cluster.settle(60_000);
+    const volumes = ['uploads', 'old'].map((source) => ({ source, shared_by_tasks: true }));
+    const mounts = [
+      { type: 'volume', source: 'uploads', target: '/0/uploads' },
+      { type: 'volume', source: 'old', target: '/0' },
+    ] as const;
+    const task_template = { container_spec: { image: 'app:1', mounts: [...mounts] } };
+    await cluster.deploy('web', { ...web, volumes, task_template });
+    assert.deepEqual(listServed(cluster), ['uploads', 'uploads', 'uploads']);
+  });
+
   test(`split: under ${order}, replicas with their own copies get another volume one by one`, async () => {
     const cluster = await VolumeCluster.start();
     await cluster.deploy('web', onVolume('old', { separate_copies: true }));
