@@ -124,11 +124,13 @@ test('old swarm: 0.1.0 is upgraded host by host, with the same containers and da
     await untilSays('h1', ['info'], new RegExp(`Feature Level: ${FEATURE_LEVEL}`));
     await untilUpgraded('h1', 'h2', 'h4');
     await untilSays('h1', ['status'], /(?=.*node h3 is not upgraded)(?=.*node h5 is not upgraded)/);
-    await untilSays('h5', ['info'], namesStep('this host'));
   });
 
   await during('the last hosts follow, and the nodes begin to encrypt', async () => {
-    for (const host of ['h3', 'h5']) await upgrade(host);
+    await upgrade('h3');
+    // 0.1.0 shows only the answer of the manager that it has asked last, so none may be down.
+    await untilSays('h5', ['info'], namesStep('this host'));
+    await upgrade('h5');
     await untilUpgraded(...NODES);
     await cluster.agreed(['h1', 'h2', 'h3']);
     await untilSays('h1', ['info'], /Encryption: on/);
