@@ -45,9 +45,11 @@ export async function upgradeApp(operator: Operator, dice: Dice): Promise<void> 
   operator.edit({ project: { ...before, services }, description });
   const skip = dice.chance(100) ? '--no-backup' : '';
   const rehearses = skip === '' && hasSetPolicy(before) && dice.chance(500) && !updatesItself;
-  // No set has a volume with its own `x-backup`, so its upgrade rightly meets a question.
+  // No set has a volume with its own `x-backup`, so its upgrade rightly meets a question. Without any
+  // backups, only that of a stateless site meets none.
   const isCovered = before.backup !== 'volumes' && before.services.every(isInSets);
-  const isHarmless = wasInOrder && flaw === '' && (before.backup === 'off' || isCovered);
+  const isHarmless =
+    wasInOrder && flaw === '' && (before.backup === 'off' ? listStorage(site).length === 0 : isCovered);
   const expects = isHarmless ? listReleaseEffects(before, operator.project) : undefined;
   const flags = `--prune ${rehearses ? '--rehearse' : skip} ${dice.chance(400) ? '--rollback-on-failure' : ''}`;
   const bringImage = async (): Promise<boolean> => {
