@@ -77,10 +77,7 @@ function computeHistory(view: StoreView, service: Service): ImageOrder {
     starting_image,
   });
   // Without the record of an upgrade, the service has the data of its own image, as after a restore.
-  if (!app_upgrade) {
-    const index = findImageIndex(known, own);
-    return buildHistory(index < 0 ? known : known.slice(0, index + 1), hasOpened(own) ? own : '');
-  }
+  if (!app_upgrade) return buildHistory(known, hasOpened(own) ? own : '');
   const { image, former_image, former_revision } = app_upgrade;
   const order = [...known, ...(former_app_upgrade ? [former_app_upgrade.former_image] : []), former_image];
   // A rollback keeps the record of the upgrade that it undoes.

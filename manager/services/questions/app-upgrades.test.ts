@@ -181,15 +181,16 @@ test('earlier image: the order of images outlasts the revisions, also for a data
   }
 });
 
-test('earlier image: the order of images follows a rename, and a restore takes it back', async () => {
+test('earlier image: the order of images follows a rename, and outlasts a restore', async () => {
   const world = await UpgradeWorld.open([pinImage('a')]);
   for (const digit of ['b', 'c']) await world.deploy([pinImage(digit)]);
   await world.sets.beginRestore({ set: world.service.app_upgrade!.backup_set });
   await world.pass();
+  assert.deepEqual(listCodes(world, pinImage('c')), []);
   await world.deploy([pinImage('d')]);
   await world.deploy([pinImage('d', {}, 'shop_site')], { remove_services: [APP] });
   const codes = ['a', 'b', 'c'].map((digit) => listCodes(world, pinImage(digit, {}, 'shop_site')).join());
-  assert.deepEqual(codes, ['EARLIER_IMAGE', 'EARLIER_IMAGE', '']);
+  assert.deepEqual(codes, ['EARLIER_IMAGE', 'EARLIER_IMAGE', 'EARLIER_IMAGE']);
 });
 
 test('earlier image: one that could not be pulled is none when it comes again after one in between', async () => {
