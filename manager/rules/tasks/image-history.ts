@@ -11,7 +11,7 @@ import {
 } from '../../../model/app-upgrade/definition.js';
 import { findCurrentAppUpgrade, isRevisionHeldAtGate } from '../../../model/app-upgrade/state.js';
 import { changesMounts } from '../../../model/dataset/comparison.js';
-import { findImageIndex, findStoredImages, formatImagesId } from '../../../model/dataset/images.js';
+import { findImageIndex, findStoredImages, formatImagesId, isEarlierImage } from '../../../model/dataset/images.js';
 import { areOverlapping, type DataDirectory } from '../../../model/directories/directory.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { isTerminal } from '../../../model/task/state.js';
@@ -169,11 +169,15 @@ function findHistoryToStore(view: StoreView, name: string, before: StoreView): I
   const service = view.services.byName(name);
   const former = before.services.byName(name);
   const stored = findStoredImages(view, name);
-  const readFormer = (each: Service): ImageHistory => ({
-    ...computeHistory(before, each),
-    directories: listAppDirectories(before, each.spec).map((directory) => ({ ...directory, image: '' })),
-    left_directories: listSourceHistories(before, each).flatMap(({ left_directories }) => left_directories),
-  });
+  const readFormer = (each: Service): ImageHistory => {
+    const order = computeHistory(before, each);
+    const image = findUndoneImage(before, each, order.images) ?? '';
+    return {
+      ...order,
+      directories: listAppDirectories(before, each.spec).map((directory) => ({ ...directory, image })),
+      left_directories: listSourceHistories(before, each).flatMap(({ left_directories }) => left_directories),
+    };
+  };
   if (service) {
     const sources = listSourceHistories(view, service);
     const left_directories = listLeftDirectories(view, service, former ? [readFormer(former)] : sources);
@@ -190,13 +194,34 @@ function findHistoryToStore(view: StoreView, name: string, before: StoreView): I
   return isNeeded ? settleStart(view, history) : undefined;
 }
 
+/** Returns the later image from which a user has gone back, as long as the earlier one has not worked with its data. */
+function findUndoneImage(
+  view: StoreView,
+  { id, spec, app_upgrade: upgrade }: Service,
+  images: string[],
+): string | undefined {
+  if (!upgrade?.has_started) return undefined;
+  const own = getServiceImage(spec);
+  const hasWorked = view.serviceRevisions
+    .byService(id)
+    .some(
+      (each) =>
+        each.number > upgrade.former_revision &&
+        each.outcome === 'well' &&
+        isSameImage(getServiceImage(each.spec), own),
+    );
+  return hasWorked
+    ? undefined
+    : [upgrade.image, upgrade.former_image].find((other) => isEarlierImage(images, own, other));
+}
+
 /** A directory to which the service returns keeps its image until the service's own one has had access to it. */
 function listLeftDirectories(view: StoreView, service: Service, formers: readonly ImageHistory[]): OpenedDirectory[] {
   const left = formers.flatMap(({ left_directories }) => left_directories);
   const had = formers.flatMap(({ directories, starting_image, last_image }) =>
     (starting_image || last_image) === ''
       ? []
-      : directories.map((each) => ({ ...each, image: starting_image || last_image })),
+      : directories.map((each) => ({ ...each, image: each.image || starting_image || last_image })),
   );
   if (left.length + had.length === 0) return [];
   const present = listAppDirectories(view, service.spec);

@@ -27,6 +27,14 @@ test('storage that a service has left is guarded against earlier images than its
   assert.deepEqual(found, [['EARLIER_IMAGE'], [], []]);
 });
 
+test('an earlier image that has failed on converted storage does not count as its last one', async () => {
+  const world = await UpgradeWorld.open();
+  await world.deploy([createAppSpec('2')]);
+  await world.rollBack(1, { accepted: { values: ['EARLIER_IMAGE'] } });
+  await world.deploy([createAppSpec('2', OTHER)], CONSENT);
+  assert.deepEqual(listCodes(world, createAppSpec('1')), ['EARLIER_IMAGE']);
+});
+
 test('a restore does not take back the image of storage that its set lacks', async () => {
   const world = await UpgradeWorld.open();
   await world.deploy([createAppSpec('2')]);
