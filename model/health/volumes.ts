@@ -11,7 +11,7 @@ import { resolveOnLossPolicy } from '../volume/binding.js';
 import { mayLackData } from '../volume/copies.js';
 import { listVolumeDoubts, type DoubtKind } from '../volume/doubts.js';
 import { formatStrayDataAdvice, listStrayData, describeStrayData } from '../volume/shadows.js';
-import type { HealthContext, HealthFinding } from './problem.js';
+import type { HealthContext, HealthFinding, HealthView } from './problem.js';
 
 const TITLES: Record<DoubtKind, string> = {
   unanswered: 'waits for nodes that may have its data',
@@ -30,7 +30,7 @@ export const createDataLocationRule =
   (volume: Volume, context: HealthContext): HealthFinding | undefined => {
     const { view, now } = context;
     const doubt = listVolumeDoubts(volume, view, context).find((candidate) => candidate.kind === kind);
-    if (!doubt) return undefined;
+    if (!doubt || (kind === 'split' && isSplitOnlyByRequestedRestore(volume, view))) return undefined;
     const splitTimes = volume.copies.flatMap(
       ({ state, since }) => (kind === 'split' && state === 'split' && since) || [],
     );
@@ -39,6 +39,17 @@ export const createDataLocationRule =
     const description = kind === 'split' && !mayLackData(volume) ? 'has failed over' : TITLES[kind];
     return { title: `volume ${volume.id} ${description}`, text, advice, since: since ? parseTime(since) : now };
   };
+
+/**
+ * A user who restores a lost node's volume has chosen, and can compare nothing until that node returns. The node's own
+ * problem says what to do.
+ */
+const isSplitOnlyByRequestedRestore = ({ copies, standby, backup_status }: Volume, { nodes }: HealthView): boolean =>
+  !standby &&
+  !backup_status.automatic_restore &&
+  copies
+    .filter(({ state }) => state === 'split')
+    .every(({ cause, node_id }) => cause === 'lost' && nodes.get(node_id)?.status.state === 'down');
 
 /**
  * Finds a split that is critical. It is not urgent if no service uses the volume, if its tasks may start with an empty

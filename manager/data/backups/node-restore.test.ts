@@ -43,6 +43,16 @@ test('node restore: the volumes of a task get one node, also with a new leader',
   assert.deepEqual((await request(world)).volumes, []);
 });
 
+test('node restore: status asks which copy to keep only once the host has returned', async () => {
+  const world = await loseHost();
+  const listTitles = (): string[] => fetchHealth(world).troubles.map(({ title }) => title);
+  await request(world);
+  await world.pass(MINUTE);
+  assert.deepEqual(listTitles(), ['node h1 is down']);
+  await world.cluster.setNode('h1', 'ready');
+  assert.deepEqual(listTitles().sort(), ['volume data is split', 'volume logs is split']);
+});
+
 test('node restore: a volume without a backup is named, and holds up no other', async () => {
   const world = await loseHost({ data: BACKED_UP, logs: {} });
   assert.match(
