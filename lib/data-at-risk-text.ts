@@ -35,12 +35,16 @@ interface VolumeRisk {
   saved_until: string;
   caveat: string;
   backup_place: string;
-  folder: string;
+  label: string;
+  needs_manager_backup: boolean;
 }
 
-function describeCost({ protection, saved_until, caveat, backup_place: place }: VolumeRisk, now: Millis): string {
+function describeCost(risk: VolumeRisk, now: Millis): string {
+  const { protection, saved_until, caveat, backup_place: place } = risk;
   const reason = isKnownCaveat(caveat) ? BACKUP_CAVEATS[caveat] : undefined;
   if (protection === 'none') return `everything (${GAPS[place] ?? reason ?? 'no backup'})`;
+  if (risk.needs_manager_backup)
+    return 'everything, unless you have a backup of the managers (its host is the only manager)';
   if (protection === 'synchronous') return 'nothing (synchronous standby)';
   if (protection === 'peers') return 'nothing (peers in its quorum group)';
   const span = saved_until === '' ? Infinity : now - parseTime(saved_until);
@@ -53,7 +57,7 @@ export const describeDataAtRisk = (risks: readonly VolumeRisk[], now: Millis, ma
   [...Map.groupBy(risks, (risk) => describeCost(risk, now))].map(
     ([cost, group]) =>
       `${cost}: ${formatShortList(
-        group.map(({ volume, folder }) => folder || volume),
+        group.map(({ volume, label }) => label || volume),
         maxNames,
       )}`,
   );

@@ -6,7 +6,7 @@ import type { Volume } from '../../proto/types.js';
 import { findLatestBackupAge, type BackupAge } from '../volume/backup-age.js';
 import { findBackupPlace, isBackupReachable, isBuiltIn, type BackupPlace } from '../volume/built-in.js';
 import { isTrueCopyLost, listFallbacks, type VolumeFallback } from '../volume/fallbacks.js';
-import { hasTaskData } from '../volume/host-folder.js';
+import { findRecordLabel, hasTaskData } from '../volume/host-folder.js';
 import { findMembership, listMemberVolumes } from '../volume/membership.js';
 import { createNodeNameLookup } from '../volume/refs.js';
 import { getRestorableSpan } from '../volume/restorable.js';
@@ -14,7 +14,7 @@ import type { HealthContext, HealthView } from './problem.js';
 
 /** Returns the worst first. A volume that is lost already is a problem, and is left out. */
 export function listDataAtRisk({ view }: Pick<HealthContext, 'view'>): DataAtRisk[] {
-  const nodeNames = createNodeNameLookup(view);
+  const [nodeNames, keyNodeId] = [createNodeNameLookup(view), findOnlyNodeWithKeys(view)];
   return [...view.volumes.values()]
     .filter((volume) => volume.in_use && hasTaskData(volume) && !volume.has_driver && !isTrueCopyLost(volume, view))
     .map((volume) => assessVolume(volume, view))
@@ -32,8 +32,16 @@ export function listDataAtRisk({ view }: Pick<HealthContext, 'view'>): DataAtRis
       caveat: age?.caveat ?? '',
       backup_at: age && age.caveat !== 'replaced' ? formatKnownTime(age.takenAt) : '',
       backup_place: place,
-      folder: volume.host_folder?.path ?? '',
+      label: findRecordLabel(volume) ?? '',
+      needs_manager_backup: place === 'another host' && volume.node_id === keyNodeId,
     }));
+}
+
+/** Returns the id of the node whose loss would leave nobody who can open the default backups. */
+function findOnlyNodeWithKeys(view: HealthView): string | undefined {
+  const managers = [...view.nodes.values()].filter(({ manager_status }) => manager_status);
+  const isSaved = [...view.backupTargets.values()].some(({ managers_status }) => managers_status.last_good_at !== '');
+  return managers.length === 1 && !isSaved ? managers[0]?.id : undefined;
 }
 
 const formatKnownTime = (time: Millis): string => (Number.isFinite(time) ? formatRfc3339(time) : '');

@@ -27,6 +27,7 @@ import { isUpdateOnlyMonitoring, isUpdateDeferred, isRollingBack, isUpdating } f
 import { adviseOnFirstStart, describeFirstStart, isInFirstStart } from '../task/first-start.js';
 import { isTerminal, isDesiredToRun } from '../task/state.js';
 import { getOperationName } from '../volume/operation-text.js';
+import { findRecordLabel } from '../volume/host-folder.js';
 import { describeFollowWork } from './follows.js';
 import type { HealthContext } from './problem.js';
 import type { StackHealthInput } from './releases.js';
@@ -85,9 +86,10 @@ function describeNodeWork(node: Node, { view }: HealthContext): string | undefin
  * A volume's operation is a move, a backup, a restore or a restore test. `hold` is set while it keeps the volume's
  * tasks stopped.
  */
-function describeVolumeWork({ id, operation, hold }: Volume): string | undefined {
+function describeVolumeWork(volume: Volume): string | undefined {
+  const { id, operation, hold } = volume;
   return operation
-    ? `a ${getOperationName(operation)} of volume ${id} runs${hold ? ', and its tasks wait for it' : ''}`
+    ? `a ${getOperationName(operation)} of volume ${findRecordLabel(volume) ?? id} runs${hold ? ', and its tasks wait for it' : ''}`
     : undefined;
 }
 

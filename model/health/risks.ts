@@ -91,6 +91,10 @@ function describeUnprotectedData(
     ),
     ...describeCount(unstarted, 'no backup yet. To make one now, use "swarm stack backup" or "swarm volume backup"'),
     ...describeCount(besideData, `a backup only on the same host. Add a node, or ${ADD_TARGET_ADVICE}`),
+    ...describeCount(
+      listVolumes(({ needs_manager_backup }) => needs_manager_backup),
+      `a backup whose keys are only on the same host, the only manager. Run three managers, or ${ADD_TARGET_ADVICE}`,
+    ),
     ...describeMissingBackups(locations.filter(({ source }) => !listed.has(source))),
   ];
 }

@@ -32,9 +32,16 @@ export function formatFolderRecordName(path: string): string {
 
 export const isFolderRecordName = (name: string): boolean => name.startsWith(NAME_PREFIX);
 
+type NamedRecord = Pick<Volume, 'name' | 'host_folder'> & Partial<Pick<Volume, 'anonymous'>>;
+
+/** Returns how users know data whose name they have not chosen. */
+export function findRecordLabel({ host_folder, anonymous }: NamedRecord): string | undefined {
+  if (!anonymous) return host_folder?.path;
+  return `${anonymous.target} of ${anonymous.service}${anonymous.slot > 0 ? `.${anonymous.slot}` : ''}`;
+}
+
 /** Returns how messages name the data of a record. */
-export const formatRecordName = ({ name, host_folder }: Pick<Volume, 'name' | 'host_folder'>): string =>
-  host_folder?.path ?? name;
+export const formatRecordName = (record: NamedRecord): string => findRecordLabel(record) ?? record.name;
 
 /** Returns the user's file or folder that the mount leads to. Undefined for other storage, and for a template. */
 export function findMountedFolder(mount: Mount): string | undefined {

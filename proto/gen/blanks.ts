@@ -334,7 +334,7 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "GetHealthRequest": () => ({  }),
   "Health": () => ({ troubles: [], under_way: [], silences: [], notes: [], traffic: [], trials: [], data_at_risk: [], risks: [], time: "", counts: null, is_own_copy: false, leader_id: "" }),
   "Health.Counts": () => ({ nodes: 0, nodes_up: 0, managers: 0, managers_up: 0, services: 0, tasks: 0, tasks_up: 0, jobs: 0 }),
-  "DataAtRisk": () => ({ volume: "", node: "", protection: "none", saved_until: "", caveat: "", backup_at: "", backup_place: "", folder: "" }),
+  "DataAtRisk": () => ({ volume: "", node: "", protection: "none", saved_until: "", caveat: "", backup_at: "", backup_place: "", label: "", needs_manager_backup: false }),
   "Answers": () => ({ seconds: 0, requests: 0, errors: 0, latency: 0 }),
   "Traffic": () => ({ service: "", answers: null }),
   "Trial": () => ({ service: "", stable: null, canary: null, abort: null }),

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import test, { before } from 'node:test';
-import { MINUTE } from '../../../lib/clock.js';
+import { formatRfc3339, MINUTE } from '../../../lib/clock.js';
 import { describeDataAtRisk } from '../../../lib/data-at-risk-text.js';
 import { swarmError } from '../../../lib/errors.js';
+import { makeBackupTarget, makeNode } from '../../../proto/objects.js';
 import { buildTestHealth } from '../../testing/health.js';
 import { DefaultWorld } from './testing/default-world.js';
 import { prepareVirtualTime } from './testing/set-world.js';
@@ -36,6 +37,45 @@ test('status: a backup on the same host promises nothing for the loss of that ho
   const { costs, risks } = readStatus(world);
   assert.equal(costs, 'everything (backup on the same host): shop_a');
   assert.match(risks, /^1 volume has a backup only on the same host\. Add a node, or create a backup target/);
+});
+
+test('status: a backup promises nothing for the loss of the only manager, which has its keys', async () => {
+  const world = await DefaultWorld.withSet({ a: 'h1', b: 'h2' });
+  const { cluster } = world;
+  const promote = (id: string) => {
+    const object = makeNode({ ...cluster.view.nodes.get(id), manager_status: { addr: `${id}:2377` } });
+    return cluster.change({ action: 'update', kind: 'node', object });
+  };
+  const isPromised = (): boolean => !/everything|keys/.test(Object.values(readStatus(world)).join());
+  await promote('h1');
+  const { costs, risks } = readStatus(world);
+  assert.match(costs, /^everything, unless you have a backup of the managers \(.*\): shop_a$/m);
+  assert.match(costs, /of writes \(backup on another host\): shop_b$/m);
+  assert.match(risks, /^1 volume has a backup whose keys are only on the same host/);
+
+  const managers_status = { last_good_at: formatRfc3339(cluster.clock.now()) };
+  const object = makeBackupTarget({ id: 'managers', spec: { name: 'managers' }, managers_status });
+  await cluster.change({ action: 'create', kind: 'backup_target', object });
+  assert.ok(isPromised());
+  await cluster.change({
+    action: 'remove',
+    kind: 'backup_target',
+    object: cluster.view.backupTargets.get('managers')!,
+  });
+  assert.ok(!isPromised());
+  await promote('h3');
+  assert.ok(isPromised());
+});
+
+test('status: an anonymous volume is named by its path and its task', async () => {
+  const world = await DefaultWorld.open();
+  const anonymous = { service: 'shop_a', slot: 1, target: '/data' };
+  await world.cluster.change({
+    action: 'update',
+    kind: 'volume',
+    object: { ...world.cluster.volume('shop_a'), anonymous },
+  });
+  assert.equal(readStatus(world).costs, 'everything (no backup yet): /data of shop_a.1');
 });
 
 test('status: while the holder is down, it promises nothing, and never advises to give the data up', async () => {

@@ -36,7 +36,8 @@ export interface DataAtRiskInput {
   'caveat'?: (string);
   'backup_at'?: (string);
   'backup_place'?: (string);
-  'folder'?: (string);
+  'label'?: (string);
+  'needs_manager_backup'?: (boolean);
 }
 
 export interface DataAtRisk {
@@ -47,5 +48,6 @@ export interface DataAtRisk {
   'caveat': (string);
   'backup_at': (string);
   'backup_place': (string);
-  'folder': (string);
+  'label': (string);
+  'needs_manager_backup': (boolean);
 }
