@@ -9,6 +9,7 @@ import { formatSpan } from '../../lib/format.js';
 import { formatShortList } from '../../lib/short-list.js';
 import type { Node, Task } from '../../proto/types.js';
 import { adviseOnNodeRemoval } from '../advice/node-removal.js';
+import type { AdvisedCommand } from '../advice/trials.js';
 import { indexAddressOwners, runsFormerContainers } from '../node/address-owner.js';
 import { resolveDownAfter } from '../node/down-after.js';
 import { formatNodeArgument, getNodeName } from '../node/name.js';
@@ -64,16 +65,23 @@ const isReachableManager = ({ manager_status }: Node): boolean => manager_status
 export interface NodeLossSteps {
   before: string[];
   after: string[];
+  /** The commands of `before` that restore data, after which the removal gives up less. */
+  restores?: readonly AdvisedCommand[];
 }
 
 /** Returns the step that removes nodes that are down. A manager needs `--force`, which gives up no data. */
-export function adviseOnLostNodeRemoval(nodes: readonly Node[], context: HealthContext): string {
+export function adviseOnLostNodeRemoval(
+  nodes: readonly Node[],
+  context: HealthContext,
+  before: readonly AdvisedCommand[] = [],
+): string {
   const force = nodes.some(({ manager_status }) => manager_status) ? '--force ' : '';
   const names = nodes.map((node) => formatNodeArgument(node, context.view.nodes)).join(' ');
   return adviseOnNodeRemoval(
     context,
     nodes.map(({ id }) => id),
     `"swarm node rm ${force}${names}"`,
+    before,
   );
 }
 
@@ -88,7 +96,7 @@ export function adviseOnNodeLoss(nodes: readonly Node[], steps: NodeLossSteps, c
   if (nodes.length > 0 && nodes.every((node) => node.status.host_reachable || isReachableManager(node)))
     return `Check swarmd and the engine on ${nodes.length > 1 ? 'these hosts' : 'that host'}, and restart the one that hangs or has stopped${takeover}`;
   const hasManager = listed.some(({ manager_status }) => manager_status);
-  const removal = `${adviseOnLostNodeRemoval(listed, context)}${hasManager ? ', and then add or promote a manager' : ''}`;
+  const removal = `${adviseOnLostNodeRemoval(listed, context, steps.restores)}${hasManager ? ', and then add or promote a manager' : ''}`;
   const check =
     nodes.length > 1
       ? 'Check their hosts, their swarmd and their network. If they are'
@@ -126,7 +134,12 @@ function adviseOnReplacedNodes(
   const subject = nodes.length > 1 ? 'Their addresses now belong to the nodes' : 'Its address now belongs to node';
   const owners = formatShortList(newOwners.map((node) => `${getNodeName(node)} (${node.id})`));
   const cleanup = newOwners.some(runsFormerContainers) ? ['remove the old containers that still run there'] : [];
-  const allSteps = [...cleanup, ...steps.before, adviseOnLostNodeRemoval(nodes, context), ...steps.after];
+  const allSteps = [
+    ...cleanup,
+    ...steps.before,
+    adviseOnLostNodeRemoval(nodes, context, steps.restores),
+    ...steps.after,
+  ];
   return `${subject} ${owners}. Unless a host has only changed its address, ${allSteps.join(', then ')}`;
 }
 

@@ -19,6 +19,7 @@ import { isWalReceiver } from '../volume/archive.js';
 import { resolveOnLossPolicy } from '../volume/binding.js';
 import { tryRecoveryOptions, type RecoveryOption } from '../volume/doubts.js';
 import { listAwaitedHolders, listFallbacks } from '../volume/fallbacks.js';
+import { formatRecordName } from '../volume/host-folder.js';
 import { adviseOnNodeRestore, listNodeVolumes, planLostData, type LostDataPlan } from '../volume/lost-data.js';
 import { findMembership } from '../volume/membership.js';
 import { createNodeNameLookup, formatVolumeRef } from '../volume/refs.js';
@@ -68,8 +69,8 @@ export function listCauseRemedies(cause: ExternalCause, service: Service, contex
   switch (cause.kind) {
     case 'gone': {
       const node = view.nodes.get(cause.nodeId);
-      const removal = node ? [adviseOnLostNodeRemoval([node], context)] : [];
-      const { before, after } = listNodeLossSteps([cause.nodeId], context);
+      const { before, after, restores } = listNodeLossSteps([cause.nodeId], context);
+      const removal = node ? [adviseOnLostNodeRemoval([node], context, restores)] : [];
       const steps = [...before, ...removal, ...after].join(', then ');
       if (!node || node.status.has_left) return steps ? [capitalize(steps)] : [];
       const restoreAdvice = `Bring it back${node.spec.availability === 'active' ? '' : `, and use ${formatActivateCommand(node, view)}`}`;
@@ -202,7 +203,7 @@ export function listNodeLossSteps(nodeIds: readonly string[], context: LossConte
     before.push(describeRecoveryOptions(volume, options, view));
     chosen.push({ volume, commands: options.find(isPossible)?.commands ?? [] });
   }
-  return { before, after };
+  return { before, after, restores: offer?.volumes.length && offer.stacks.length === 0 ? firstCommands : [] };
 }
 
 /** Returns the steps that remove the constraints which only these nodes meet. */
@@ -244,7 +245,7 @@ function listUnmetConstraints({ spec }: Service, nodes: readonly Node[]): string
 
 /** Returns the step for a volume that the leader recovers by itself. */
 function adviseOnAwaitedRecovery(volume: Volume, { now, findPendingRestore }: LossContext): string | undefined {
-  const { name } = volume;
+  const name = formatRecordName(volume);
   if (isBeingRestored(volume)) return `wait for the restore of volume ${name}`;
   if (isPromoting(volume)) return `wait for the failover of volume ${name}`;
   const pending = findPendingRestore?.(volume);

@@ -16,6 +16,7 @@ import { makeBackupChoice } from '../../../proto/blank.js';
 import type { Service, Volume } from '../../../proto/types.js';
 import type { GroupMember } from '../../cluster/members/group.js';
 import { planNodeRemoval } from '../../cluster/members/node-requests.js';
+import { withRestoredFolder } from '../../data/backups/host-folders.js';
 import { planNodeRestore } from '../../data/backups/node-restore.js';
 import { decideRestore } from '../../data/backups/requests.js';
 import { applyCopyChoice, checkChoice, listChosenCompanions } from '../../data/volumes/choice.js';
@@ -157,7 +158,9 @@ export class CommandDraft {
   /** Ends a move or a restore, with the data on the node. */
   #fill(volume: Volume, nodeId = getFutureNodeId(volume)): void {
     const now = formatRfc3339(this.#moment.now);
-    const filled = withFilledCopy(volume, { nodeId, mark: OPERATION_ID, oldCopy: markStale(now), now });
+    const filled = volume.host_folder
+      ? withRestoredFolder(volume, volume.host_folder, nodeId)
+      : withFilledCopy(volume, { nodeId, mark: OPERATION_ID, oldCopy: markStale(now), now });
     this.#putVolume({ ...filled, operation: null, hold: null });
   }
 

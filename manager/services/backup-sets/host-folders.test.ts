@@ -94,6 +94,16 @@ test('after the loss of its host, a folder comes back on the node that gets the 
   }
 });
 
+test('status does not call a folder the only copy in the step after its restore', async () => {
+  const world = await open(DATA);
+  await world.cluster.setDown('h1');
+  await world.pass(5 * MINUTE);
+  assert.match(
+    buildTestHealth(world.cluster).troubles[0]!.advice,
+    /restore 1 volume and 1 folder with "swarm node restore h1".*, then use "swarm node rm h1"$/,
+  );
+});
+
 test("a copy writes to its own data in place of the project's folder", async () => {
   const world = await open(DATA, TO_VAULT);
   await world.sets.backUp();
