@@ -6,6 +6,7 @@ import test from 'node:test';
 import type { Locator } from 'playwright-core';
 import { loadImage } from '../../images/load.js';
 import { resticImage } from '../../images/restic.js';
+import { deployData } from '../../lab/deploy.js';
 import { until } from '../../lab/run.js';
 import { confirm, dialogOf } from '../../page/action-dialog.js';
 import { browserProblem } from '../../page/browser.js';
@@ -148,12 +149,31 @@ async function tour(stage: Stage, createTarget: string[]): Promise<void> {
     await ends(tab, /^Restore.*Succeeded/);
     assert.equal(await noteOf('notes'), STUCK);
   });
+
+  await stage.step("one button brings back a lost host's data from its default backup", async () => {
+    const swarm = async (...args: string[]): Promise<string> => (await lab.swarm('h1', args)).trim();
+    const token = await swarm('join-token', '--quiet', 'worker');
+    await lab.swarm('h2', ['join', '--token', token, `${cluster.address('h1')}:2377`]);
+    await swarm('node', 'update', '--availability', 'pause', 'h1');
+    await deployData(lab, 'diary', { services: FILE.services, volumes: FILE.volumes });
+    await swarm('node', 'update', '--availability', 'active', 'h1');
+    await swarm('exec', 'diary_app', 'sh', '-c', 'echo saved >/data/note');
+    await swarm('stack', 'backup', 'diary');
+    await lab.powerOff('h2');
+    await tab.open('/');
+    await press(tab, 'Restore the lost data');
+    await tab.sees(/^diary_data loses .* of writes/, dialogOf(tab));
+    await tab.check();
+    assert.doesNotMatch(await docker('volume', 'ls', '-q'), /diary/);
+    await confirm(tab, 'Restore the backups', 'restoring 1 volume');
+    assert.equal(await noteOf('diary'), 'saved');
+  });
 }
 
 test('page-backup-sets', { skip }, async (t) => {
   const image = await available(t, resticImage());
   if (!image) return;
-  const cluster = await Cluster.up(t, 1);
+  const cluster = await Cluster.up(t, 2, 1);
   await loadImage(cluster.lab, image);
   const write = folder(t);
   const password = write('password', 'a long password');
