@@ -6,11 +6,12 @@ import { listFolderOwners } from '../../../model/dataset/writers.js';
 import { describeSharedWriter, listKeptDirectories } from '../../../model/directories/shared-writers.js';
 import { listHostBinds } from '../../../model/host-paths/binds.js';
 import { getHostPathState, hasContent } from '../../../model/host-paths/entries.js';
-import { getNodeName } from '../../../model/node/name.js';
+import { formatNodeArgument, getNodeName } from '../../../model/node/name.js';
 import { mayStillWrite } from '../../../model/task/writing.js';
 import { resolveOnLossPolicy } from '../../../model/volume/binding.js';
-import { isBuiltIn } from '../../../model/volume/built-in.js';
+import { isBackupReachable, isBuiltIn } from '../../../model/volume/built-in.js';
 import { isTrueCopyLost } from '../../../model/volume/fallbacks.js';
+import { listNodeVolumes } from '../../../model/volume/lost-data.js';
 import { buildSlotTasks } from '../../../model/volume/policy.js';
 import type { RemoveNodeRequest } from '../../../proto/gen/swarm/v1/RemoveNodeRequest.js';
 import type { Node, Service, Volume } from '../../../proto/types.js';
@@ -89,8 +90,18 @@ function describeFolders(view: StoreView, node: Node): string[] {
     ? []
     : [
         `node ${getNodeName(node)} has the only copy of ${folders.join(', ')}. ` +
-          'Without that node, tasks start on any other that has the path or may create it, even if it is empty',
+          'Without that node, tasks start on any other that has the path or may create it, even if it is empty' +
+          adviseOnFolderRestore(view, node),
       ];
+}
+
+/** After the removal, a task may start on an empty folder before anybody can restore it. */
+function adviseOnFolderRestore(view: StoreView, node: Node): string {
+  const isRestorable = (volume: Volume): boolean =>
+    volume.host_folder !== null && isBackupReachable(volume.backup_status, view.nodes);
+  return node.status.state === 'down' && listNodeVolumes([node.id], view).some(isRestorable)
+    ? `. To bring back its last backup, first use "swarm node restore ${formatNodeArgument(node, view.nodes)}"`
+    : '';
 }
 
 /** Returns the folders that the service writes to, and whose data the scheduler expects on the node. */

@@ -8,6 +8,7 @@ import { makeNode } from '../../../proto/objects.js';
 import type { StackDefinition } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { HostPathSurveyor } from '../../data/host-paths/surveyor.js';
+import { checkRemovalConsent } from '../../rules/volumes/node-removal.js';
 import { buildTestHealth } from '../../testing/health.js';
 import { mounting } from '../../testing/host-path-cluster.js';
 import type { SpecOverrides } from '../../testing/volume-cluster.js';
@@ -102,6 +103,15 @@ test('status does not call a folder the only copy in the step after its restore'
     buildTestHealth(world.cluster).troubles[0]!.advice,
     /restore 1 volume and 1 folder with "swarm node restore h1".*, then use "swarm node rm h1"$/,
   );
+});
+
+test('the removal of a lost node names the restore of its folder', async () => {
+  const { cluster } = await open(DATA);
+  const request = { ref: 'h1', force: true, accept_data_risk: false };
+  const remove = () => checkRemovalConsent(cluster.view, cluster.view.nodes.get('h1')!, request);
+  assert.throws(remove, { message: /even if it is empty$/ });
+  await cluster.setDown('h1');
+  assert.throws(remove, { message: /To bring back its last backup, first use "swarm node restore h1"$/ });
 });
 
 test("a copy writes to its own data in place of the project's folder", async () => {
