@@ -10,6 +10,8 @@ import { fitsPlacement } from '../service/placement.js';
 import { isDesiredToRun } from '../task/state.js';
 import { hasCurrentContainerSpec } from '../task/up-to-date.js';
 import { getVolumeActivity } from '../volume/activity.js';
+import { listMountedFolders } from '../volume/host-folder.js';
+import { findLostFolder } from '../volume/lost-folders.js';
 import { listNodeIndependentVolumeNames } from '../volume/names.js';
 import type { HealthContext, PlannedStop } from './problem.js';
 import { cannotBeScheduled, type ServiceHealth, type SlotHealth } from './slots.js';
@@ -76,6 +78,11 @@ function findSchedulingCause(
   if (state !== 'awaits_data' && (state === 'idle' || !isDesiredToRun(newest) || !cannotBeScheduled(newest)))
     return undefined;
   const { nodes } = context.view;
+  // The tasks of a removed node are deleted, so only the record of a folder remembers that node.
+  const [lostFolder] = listMountedFolders(newest.spec).flatMap(
+    (path) => findLostFolder(newest, path, context.view) ?? [],
+  );
+  if (lostFolder && getTaskReason(newest.status) === 'awaits_path') return { kind: 'gone', nodeId: lostFolder.node_id };
   const lastRunTask = tasks.findLast(({ running_since }) => running_since !== '');
   const constraints = getConstraints(newest);
   const hadConstraint = (constraint: string): boolean =>

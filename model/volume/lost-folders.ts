@@ -1,9 +1,10 @@
-/** Says whether other data for a lost volume would let its tasks start. Pure. */
+/** Says which host folders the tasks of a lost node wait for, and whether a backup has them. Pure. */
 import type { Node, Service, Task, Volume } from '../../proto/types.js';
 import { isFolderWritten, type WriterView } from '../dataset/writers.js';
 import { isDesiredToRun } from '../task/state.js';
 import { listAwaitedPaths } from '../warnings/host-folders.js';
 import { findLatestBackupAge } from './backup-age.js';
+import { isTrueCopyLost } from './fallbacks.js';
 import { listEnclosingRecordNames } from './host-folder.js';
 
 interface LostFolderView extends WriterView {
@@ -12,6 +13,22 @@ interface LostFolderView extends WriterView {
   tasks: { byService(serviceId: string): Iterable<Task> };
   volumes: { byName(name: string): Iterable<Volume> };
 }
+
+/** Returns the records in use, on all nodes, whose backups have the path's data. */
+export const listBackedUpFolders = (path: string, { volumes }: Pick<LostFolderView, 'volumes'>): Volume[] =>
+  listEnclosingRecordNames(path)
+    .flatMap((name) => [...volumes.byName(name)])
+    .filter((record) => record.in_use && findLatestBackupAge(record) !== undefined);
+
+/** Returns the record with a backup of what the task's service had at the path, on a node that is down or removed. */
+export const findLostFolder = (
+  { service_name }: Task,
+  path: string,
+  view: Pick<LostFolderView, 'volumes' | 'nodes'>,
+): Volume | undefined =>
+  listBackedUpFolders(path, view).find(
+    (record) => record.services.includes(service_name) && isTrueCopyLost(record, view),
+  );
 
 /**
  * Whether a task also waits for a host folder of the volume's node that has no backup. It does so until that node returns or is removed, so
@@ -22,9 +39,7 @@ export function awaitsFolderOfVolumeNode({ node_id, services }: Volume, view: Lo
   if (!from) return false;
   const others = [...view.nodes.values()].filter(({ id }) => id !== node_id);
   const hasBackup = (path: string): boolean =>
-    listEnclosingRecordNames(path)
-      .flatMap((name) => [...view.volumes.byName(name)])
-      .some((record) => record.node_id === node_id && record.in_use && findLatestBackupAge(record) !== undefined);
+    listBackedUpFolders(path, view).some((record) => record.node_id === node_id);
   const departure = { from, others, isExcluded: false };
   return services
     .flatMap((name) => view.services.byName(name) ?? [])

@@ -1,10 +1,11 @@
 /** The steps in which the backup and the restore of a host folder differ from those of a volume. */
 import { FOLDER_BACKUPS_LEVEL } from '../../../model/features/levels.js';
+import { isWithin } from '../../../model/host-paths/binds.js';
 import { getNodeName } from '../../../model/node/name.js';
 import { getFutureNodeId } from '../../../model/volume/activity.js';
 import type { FolderRestore } from '../../../model/volume/calls/folder-backups.js';
 import type { FolderRecord } from '../../../proto/gen/swarm/v1/FolderRecord.js';
-import type { Node, Volume } from '../../../proto/types.js';
+import type { HostPath, Node, Volume } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { getNodeLevel } from '../../rules/objects/levels.js';
 import type { StoreView } from '../../store/types.js';
@@ -47,6 +48,15 @@ export function withRestoredFolder(volume: Volume, folder: FolderRecord, nodeId:
     has_data: true,
     host_folder: { ...folder, arriving_services },
   };
+}
+
+/** Returns the node as it will be once a restore has brought the folder there, with the paths within it. */
+export function withReportedFolder(node: Node, { path, file }: FolderRecord): Node {
+  const content = file === '' ? 'files' : 'file';
+  const host_paths = node.host_paths.map((entry): HostPath =>
+    isWithin(entry.path, path) ? { ...entry, content } : entry,
+  );
+  return { ...node, host_paths };
 }
 
 /** Returns the records that share a service with this one, where one of the two is a host folder. */

@@ -12,6 +12,7 @@ import { isDesiredToRun } from '../../../model/task/state.js';
 import { getFutureNodeId, involvesNode } from '../../../model/volume/activity.js';
 import { listVolumeBindings, resolveOnLossPolicy } from '../../../model/volume/binding.js';
 import { findCopyOnNode, hasReplacedCopyOnNode } from '../../../model/volume/copies.js';
+import { formatRecordName } from '../../../model/volume/host-folder.js';
 import { isOrBecomesManager, findReservingTarget } from '../../../model/volume/target-passwords.js';
 import type { Node, Task, Volume } from '../../../proto/types.js';
 import { getNodeName } from '../../rules/objects/resolve.js';
@@ -23,7 +24,7 @@ import { awaitsBlockedUpdate } from '../../rules/tasks/slot-version.js';
 import { listBoundServices, listTasksOnTrueCopy } from '../../rules/volumes/find.js';
 import { createStoreDraft } from '../../store/draft.js';
 import type { StoreView } from '../../store/types.js';
-import { explainOutdatedNode, listFolderCompanions } from './host-folders.js';
+import { explainOutdatedNode, listFolderCompanions, withReportedFolder } from './host-folders.js';
 
 export const isNodeUp = (view: StoreView, nodeId: string): boolean => view.nodes.get(nodeId)?.status.state === 'ready';
 
@@ -117,12 +118,21 @@ export function explainRestartObstacle(view: StoreView, volume: Volume): string 
   return rejection && `its tasks could not start again on ${getNodeName(node)}: ${rejection}`;
 }
 
+/** A task that lacks a folder is the reason for its restore. Each of its other folders can get a restore too. */
+function withRestoredFolders(view: StoreView, volume: Volume, node: Node): StoreView {
+  if (!volume.host_folder) return view;
+  const folders = [volume, ...listFolderCompanions(view, volume)].flatMap(({ host_folder }) => host_folder ?? []);
+  const draft = createStoreDraft(view);
+  draft.nodes.put(folders.reduce(withReportedFolder, node));
+  return draft;
+}
+
 /** Returns why the volume cannot be restored on the node, or undefined if it can. */
 export function explainUnfitRestoreNode(view: StoreView, volume: Volume, node: Node): string | undefined {
   const name = getNodeName(node);
   const why = explainUnusableNode(node) ?? explainOutdatedNode(volume, node);
   if (why !== undefined) return why;
-  if (node.id === volume.node_id) return explainRestartObstacle(view, volume);
+  if (node.id === volume.node_id) return explainRestartObstacle(withRestoredFolders(view, volume, node), volume);
   if (!isSchedulable(node)) return `${name} takes no new tasks`;
   const owner = [...view.volumes.byName(volume.name)].find(
     (other) => other.id !== volume.id && involvesNode(other, node.id) && (other.in_use || !other.host_folder),
@@ -179,7 +189,7 @@ export function chooseRestoreTargetNode(view: StoreView, volume: Volume, { mustS
   const node = pickBestNode(fitting, rank);
   if (node) return node;
   const reasons = formatShortList(candidates.flatMap((each) => explainUnfit(each) ?? []).sort());
-  throw swarmError('RESTORE_IMPOSSIBLE', { name: volume.name, why: `no node can take it (${reasons})` });
+  throw swarmError('RESTORE_IMPOSSIBLE', { name: formatRecordName(volume), why: `no node can take it (${reasons})` });
 }
 
 /**

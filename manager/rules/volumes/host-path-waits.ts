@@ -8,10 +8,15 @@ import { formatShortList } from '../../../lib/short-list.js';
 import { pathExists, getHostPathState, isMissingOrEmpty } from '../../../model/host-paths/entries.js';
 import { formatFolderCopySteps } from '../../../model/host-paths/copy-advice.js';
 import { formatSetting } from '../../../model/service/label-settings.js';
-import { getNodeName } from '../../../model/node/name.js';
+import { formatNodeArgument, getNodeName } from '../../../model/node/name.js';
 import type { TaskError } from '../../../model/reasons.js';
-import type { Node, Task } from '../../../proto/types.js';
+import { isBeingRestored } from '../../../model/volume/activity.js';
+import { listAwaitedHolders, listFallbacks } from '../../../model/volume/fallbacks.js';
+import { formatRecordName } from '../../../model/volume/host-folder.js';
+import { awaitsFolderOfVolumeNode, findLostFolder, listBackedUpFolders } from '../../../model/volume/lost-folders.js';
+import type { Node, Task, Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
+import { formatNodeName, formatStoredVolumeRef } from './find.js';
 import {
   listCandidateNodes,
   findHostPathPlacement,
@@ -47,6 +52,7 @@ export function explainHostPathWait(
     return isCause
       ? createFolderWaitError(
           task,
+          view,
           awaitedDataNode.term,
           awaitedDataNode.node,
           listOtherRejections(awaitedDataNode.node),
@@ -84,12 +90,13 @@ export function explainStrandedByFolder(task: Task, view: StoreView): TaskError 
   );
   if (!placement || !node || !term) return undefined;
   const hasOtherNode = [...view.nodes.values()].some((other) => other !== node && placement.allows(other));
-  return hasOtherNode ? undefined : createFolderWaitError(task, term, node, []);
+  return hasOtherNode ? undefined : createFolderWaitError(task, view, term, node, []);
 }
 
 /** Creates the error for a task whose data is on a node that cannot run it. Remedies that lose no data come first. */
 function createFolderWaitError(
   task: Task,
+  view: StoreView,
   { path }: PathRequirement,
   node: Node,
   rejections: readonly string[],
@@ -97,16 +104,33 @@ function createFolderWaitError(
   const name = shellQuote(getNodeName(node));
   const steps = formatFolderCopySteps(task.service_name, path, { needsConstraint: true });
   const activate = `use "swarm node update --availability active ${name}"`;
+  const restore = adviseOnRestore(findLostFolder(task, path, view), view);
   const remedies =
     node.status.state === 'ready'
       ? `To end the wait, ${isActive(node) ? 'remove that cause' : activate}. To move the data, ${steps}`
-      : `To end the wait, bring the node back${isActive(node) ? '' : ` and ${activate}`}. ` +
-        `To go on with a copy from a backup, ${steps}`;
+      : `To end the wait, bring the node back${isActive(node) ? '' : ` and ${activate}`}` +
+        (restore ? `, or ${restore}` : `. To go on with a copy from a backup, ${steps}`);
   const sharedLabelHint = `If all nodes have the same files there, give the service ${formatSetting('x-shared-paths', [path])}`;
   return {
     err: `the data in ${path} is on node ${getNodeName(node)}, which ${describeNodeProblem(node, rejections)}. ${remedies}. ${sharedLabelHint}`,
     reason_code: 'awaits_volume',
   };
+}
+
+/** Returns the step that brings back the folder's last backup, or undefined if the swarm has none to offer. */
+function adviseOnRestore(record: Volume | undefined, view: StoreView): string | undefined {
+  if (!record) return undefined;
+  if (isBeingRestored(record)) return `wait for the restore of ${formatRecordName(record)}`;
+  const [holder] = listAwaitedHolders(record, view);
+  if (holder) return `bring back ${formatNodeName(view, holder)}, which has the backup of ${formatRecordName(record)}`;
+  const [backup] = listFallbacks(record, view);
+  if (backup?.kind !== 'backup' || backup.age.caveat === 'replaced') return undefined;
+  const node = view.nodes.get(record.node_id);
+  if (node && node.status.state !== 'down')
+    return `restore its last backup with "swarm volume restore ${shellQuote(formatStoredVolumeRef(view, record))}"`;
+  if (awaitsFolderOfVolumeNode(record, view)) return 'remove the node, as "swarm status" advises';
+  const command = node ? `"swarm node restore ${formatNodeArgument(node, view.nodes)}"` : '"swarm node restore"';
+  return `restore its last backup with ${command}`;
 }
 
 interface MissingPath extends PathRejection {
@@ -137,6 +161,13 @@ function describeMissingPath(
   const prefix = home && home !== term ? `the data in ${home.path} is on ${names}, but ` : '';
   if (cause === 'unmounted')
     return `${prefix}${names} cannot take the task: ${describePathRejection({ term, cause })}. Mount it there`;
+  const lost = findLostFolder(task, path, view);
+  const restore = adviseOnRestore(lost, view);
+  if (lost && restore) {
+    const node = view.nodes.get(lost.node_id);
+    const place = node ? `is on node ${getNodeName(node)}, which` : 'was on a node that';
+    return `the data in ${path} ${place} ${describeNodeProblem(node, [])}. To end the wait, ${restore}`;
+  }
   if (cause === 'elsewhere') {
     const isCopied = lacking.every((node) => !isMissingOrEmpty(getHostPathState(node, path)));
     const remedy = isCopied
@@ -146,8 +177,12 @@ function describeMissingPath(
     return `${prefix}the data in ${path} is on ${formatNodeNames(nodesWithPath)}${suffix}. ${remedy}`;
   }
   const missing = `${prefix}bind source path does not exist on ${names}: ${path}`;
-  if (nodesWithPath.some((node) => lacking.includes(node)))
-    return `${missing}. The service had its data there. Mount its disk, or if the data is elsewhere, ${formatFolderCopySteps(task.service_name, path, { needsConstraint: true })}`;
+  if (nodesWithPath.some((node) => lacking.includes(node))) {
+    const record = listBackedUpFolders(path, view).find(({ node_id }) => lacking.some(({ id }) => id === node_id));
+    const steps = formatFolderCopySteps(task.service_name, path, { needsConstraint: true });
+    const remedy = adviseOnRestore(record, view) ?? `if the data is elsewhere, ${steps}`;
+    return `${missing}. The service had its data there. Mount its disk, or ${remedy}`;
+  }
   const others = task.slot === 0 ? [] : listCandidateNodes(task, view).filter((node) => !lacking.includes(node));
   const nodeWithPath = others.find((node) => pathExists(getHostPathState(node, path)));
   if (nodeWithPath) {

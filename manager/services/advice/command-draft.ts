@@ -16,7 +16,7 @@ import { makeBackupChoice } from '../../../proto/blank.js';
 import type { Service, Volume } from '../../../proto/types.js';
 import type { GroupMember } from '../../cluster/members/group.js';
 import { planNodeRemoval } from '../../cluster/members/node-requests.js';
-import { withRestoredFolder } from '../../data/backups/host-folders.js';
+import { withReportedFolder, withRestoredFolder } from '../../data/backups/host-folders.js';
 import { planNodeRestore } from '../../data/backups/node-restore.js';
 import { decideRestore } from '../../data/backups/requests.js';
 import { applyCopyChoice, checkChoice, listChosenCompanions } from '../../data/volumes/choice.js';
@@ -162,6 +162,8 @@ export class CommandDraft {
       ? withRestoredFolder(volume, volume.host_folder, nodeId)
       : withFilledCopy(volume, { nodeId, mark: OPERATION_ID, oldCopy: markStale(now), now });
     this.#putVolume({ ...filled, operation: null, hold: null });
+    if (volume.host_folder)
+      this.draft.nodes.put(withReportedFolder(resolveNode(this.draft, nodeId), volume.host_folder));
   }
 
   /** A standby ends with the data that it has replicated, and leaves its room to other tasks. */

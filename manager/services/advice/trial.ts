@@ -12,8 +12,8 @@ import {
 } from '../../../model/advice/trials.js';
 import { getTaskReason, type TaskReason } from '../../../model/reasons.js';
 import { isJob } from '../../../model/service/mode.js';
-import { listNodeIndependentVolumeNames, writesToVolume } from '../../../model/volume/names.js';
-import type { Service, Task } from '../../../proto/types.js';
+import { listRecordMounts, writesToRecord } from '../../../model/volume/host-folder.js';
+import type { Service, Task, Volume } from '../../../proto/types.js';
 import type { GroupMember } from '../../cluster/members/group.js';
 import { isOnLostNode, isUnschedulable } from '../../rules/tasks/task.js';
 import { listBoundServices } from '../../rules/volumes/find.js';
@@ -64,7 +64,7 @@ function* tryCommands(
   const isWaiting = (task: Task): boolean =>
     (isOnLostNode(task, draft) || isUnschedulable(task)) &&
     !(volume && LATER_WAITS.includes(getTaskReason(task.status)));
-  const byService = Map.groupBy(volume ? selectUsers(tasks, volume.name) : tasks, (task) => task.service_name);
+  const byService = Map.groupBy(volume ? selectUsers(tasks, volume) : tasks, (task) => task.service_name);
   const waits = [...byService].flatMap(([service, serviceTasks]) =>
     serviceTasks.every(isWaiting)
       ? { service, reason: getFirstSentence(serviceTasks[0]?.status.err || 'its node is down') }
@@ -74,9 +74,9 @@ function* tryCommands(
 }
 
 /** A reader that cannot run is no reason to withhold the data from its writers. */
-function selectUsers(tasks: readonly Task[], name: string): Task[] {
-  const users = tasks.filter((task) => listNodeIndependentVolumeNames(task).includes(name));
-  const writers = users.filter((task) => writesToVolume(task, name));
+function selectUsers(tasks: readonly Task[], record: Volume): Task[] {
+  const users = tasks.filter((task) => listRecordMounts(task, record).length > 0);
+  const writers = users.filter((task) => writesToRecord(task, record));
   return writers.length > 0 ? writers : users;
 }
 
