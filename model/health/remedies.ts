@@ -6,6 +6,7 @@ import { formatSpan } from '../../lib/format.js';
 import { capitalize } from '../../lib/human.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { Node, Service, Volume } from '../../proto/types.js';
+import { adviseOnNodeRemoval } from '../advice/node-removal.js';
 import { findObstacle, type AdvisedCommand } from '../advice/trials.js';
 import { isUnreachableWriter, listKeptDirectories } from '../directories/shared-writers.js';
 import { adviseOnPullFailure } from '../image/pull-failure.js';
@@ -16,8 +17,9 @@ import { getNodeAttribute, matchesConstraints, parseConstraint } from '../servic
 import { fitsPlacement } from '../service/placement.js';
 import { isBeingMoved, isBeingRestored, isPromoting } from '../volume/activity.js';
 import { isWalReceiver } from '../volume/archive.js';
+import { findLatestBackupAge } from '../volume/backup-age.js';
 import { resolveOnLossPolicy } from '../volume/binding.js';
-import { tryRecoveryOptions, type RecoveryOption } from '../volume/doubts.js';
+import { tryRecoveryOptions, type LostNodesAdvice, type RecoveryOption } from '../volume/doubts.js';
 import { listAwaitedHolders, listFallbacks } from '../volume/fallbacks.js';
 import { formatRecordName } from '../volume/host-folder.js';
 import { adviseOnNodeRestore, listNodeVolumes, planLostData, type LostDataPlan } from '../volume/lost-data.js';
@@ -69,9 +71,7 @@ export function listCauseRemedies(cause: ExternalCause, service: Service, contex
   switch (cause.kind) {
     case 'gone': {
       const node = view.nodes.get(cause.nodeId);
-      const { before, after, restores } = listNodeLossSteps([cause.nodeId], context);
-      const removal = node ? [adviseOnLostNodeRemoval([node], context, restores)] : [];
-      const steps = [...before, ...removal, ...after].join(', then ');
+      const steps = describeNodeLossSteps([cause.nodeId], context);
       if (!node || node.status.has_left) return steps ? [capitalize(steps)] : [];
       const restoreAdvice = `Bring it back${node.spec.availability === 'active' ? '' : `, and use ${formatActivateCommand(node, view)}`}`;
       return [restoreAdvice, `If it is gone for good, ${steps}`];
@@ -108,6 +108,48 @@ export function listCauseRemedies(cause: ExternalCause, service: Service, contex
           : `Wait until ${cause.service.spec.name} runs again`,
       ];
   }
+}
+
+function describeNodeLossSteps(nodeIds: readonly string[], context: HealthContext): string {
+  const nodes = nodeIds.flatMap((id) => context.view.nodes.get(id) ?? []);
+  const { before, after, restores } = listNodeLossSteps(nodeIds, context);
+  const removal = nodes.length > 0 ? [adviseOnLostNodeRemoval(nodes, context, restores)] : [];
+  return [...before, ...removal, ...after].join(', then ');
+}
+
+/** Every volume of the swarm may await the same nodes. */
+const awaitedNodesCache = new WeakMap<HealthContext, Map<string, LostNodesAdvice>>();
+
+/**
+ * Returns the steps that give up the nodes for which recovered managers wait. Backups are restored first, since a task
+ * may start on an empty folder once its node is removed.
+ */
+export function adviseOnAwaitedNodes(nodeIds: readonly string[], context: HealthContext): LostNodesAdvice {
+  const cache = awaitedNodesCache.get(context) ?? new Map<string, LostNodesAdvice>();
+  const advice = cache.get(nodeIds.join()) ?? computeAwaitedNodesAdvice(nodeIds, context);
+  awaitedNodesCache.set(context, cache.set(nodeIds.join(), advice));
+  return advice;
+}
+
+function computeAwaitedNodesAdvice(nodeIds: readonly string[], context: HealthContext): LostNodesAdvice {
+  const { view } = context;
+  const volumes = listNodeVolumes(nodeIds, view);
+  const nodes = nodeIds.flatMap((id) => view.nodes.get(id) ?? []);
+  if (!volumes.some((volume) => findLatestBackupAge(volume))) {
+    const names = nodeIds.map((id) => {
+      const node = view.nodes.get(id);
+      return node ? formatNodeArgument(node, view.nodes) : id;
+    });
+    const command = `"swarm node rm --force ${names.sort().join(' ')}"`;
+    return { steps: adviseOnNodeRemoval(context, nodeIds, command), recovered: [] };
+  }
+  const undecided = nodes.find(({ status }) => status.state !== 'down');
+  return undecided
+    ? {
+        steps: `wait until "swarm status" shows ${getNodeName(undecided)} as down, and offers a restore`,
+        recovered: [],
+      }
+    : { steps: describeNodeLossSteps(nodeIds, context), recovered: volumes };
 }
 
 /** No other command may work before the node is active, so the advice names both steps. */
@@ -197,7 +239,7 @@ export function listNodeLossSteps(nodeIds: readonly string[], context: LossConte
       selectRecoveryOptions(volume, context, [...commands, ...removals]).some(isPossible)
     ) {
       // The removal may begin an automatic restore, so the right step is known only afterwards.
-      after.push(`use "swarm status" to see how to recover volume ${volume.name}`);
+      after.push(`use "swarm status" to see how to recover volume ${formatRecordName(volume)}`);
       continue;
     }
     before.push(describeRecoveryOptions(volume, options, view));
@@ -280,7 +322,10 @@ function describeRecoveryOptions(volume: Volume, options: readonly RecoveryOptio
     !needsNoBackup &&
     listAwaitedHolders(volume, view).length === 0 &&
     !listFallbacks(volume, view).some(({ kind }) => kind === 'backup');
-  return options.map(({ text }) => text).join(', or ') + (lacksBackup ? ` (volume ${volume.name} has no backup)` : '');
+  return (
+    options.map(({ text }) => text).join(', or ') +
+    (lacksBackup ? ` (volume ${formatRecordName(volume)} has no backup)` : '')
+  );
 }
 
 /**

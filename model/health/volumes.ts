@@ -9,9 +9,10 @@ import { getNodeName } from '../node/name.js';
 import { describeAutomaticRestore } from '../volume/backup-age.js';
 import { resolveOnLossPolicy } from '../volume/binding.js';
 import { mayLackData } from '../volume/copies.js';
-import { listVolumeDoubts, type DoubtKind } from '../volume/doubts.js';
+import { listDoubtKinds, listVolumeDoubts, type DoubtKind } from '../volume/doubts.js';
 import { formatStrayDataAdvice, listStrayData, describeStrayData } from '../volume/shadows.js';
 import type { HealthContext, HealthFinding, HealthView } from './problem.js';
+import { adviseOnAwaitedNodes } from './remedies.js';
 
 const TITLES: Record<DoubtKind, string> = {
   unanswered: 'waits for nodes that may have its data',
@@ -29,7 +30,10 @@ export const createDataLocationRule =
   (kind: DoubtKind) =>
   (volume: Volume, context: HealthContext): HealthFinding | undefined => {
     const { view, now } = context;
-    const doubt = listVolumeDoubts(volume, view, context).find((candidate) => candidate.kind === kind);
+    if (!listDoubtKinds(volume).includes(kind)) return undefined;
+    const adviseOnLostNodes = (nodeIds: readonly string[]) => adviseOnAwaitedNodes(nodeIds, context);
+    const doubts = listVolumeDoubts(volume, view, { ...context, adviseOnLostNodes });
+    const doubt = doubts.find((candidate) => candidate.kind === kind);
     if (!doubt || (kind === 'split' && isSplitOnlyByRequestedRestore(volume, view))) return undefined;
     const splitTimes = volume.copies.flatMap(
       ({ state, since }) => (kind === 'split' && state === 'split' && since) || [],

@@ -11,7 +11,6 @@ import { capitalize } from '../../lib/human.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { formatShortList } from '../../lib/short-list.js';
 import type { Cluster, CopySuccessor, Node, Service, Volume, VolumeCopy } from '../../proto/types.js';
-import { adviseOnNodeRemoval } from '../advice/node-removal.js';
 import { findObstacle, type AdvisedCommand, type TrialContext } from '../advice/trials.js';
 import { formatNodeArgument } from '../node/name.js';
 import { describeAutomaticRestore } from './backup-age.js';
@@ -26,6 +25,7 @@ import {
   wasUsedSinceSplit,
   type VolumeFallback,
 } from './fallbacks.js';
+import { formatRecordName } from './host-folder.js';
 import {
   describeWholeRestore,
   findMembership,
@@ -78,6 +78,15 @@ export interface RecoveryContext extends TrialContext {
   now?: Millis;
   /** The commands that the same advice offers first. */
   before?: readonly AdvisedCommand[];
+  /** Other volumes and folders of these nodes may need a restore before the removal, which only `swarm status` sees. */
+  adviseOnLostNodes?: (nodeIds: readonly string[]) => LostNodesAdvice;
+}
+
+export interface LostNodesAdvice {
+  /** Clauses in the imperative. */
+  steps: string;
+  /** The volumes that the steps bring back. */
+  recovered: readonly Volume[];
 }
 
 export interface RecoveryOption {
@@ -156,16 +165,17 @@ const DOUBT_DESCRIBERS: Record<
   DoubtKind,
   (volume: Volume, formatter: VolumeAdviceFormatter) => Omit<VolumeDoubt, 'kind'>
 > = {
-  unanswered: ({ name, node_id, standby, awaited_nodes: ids }, formatter) => {
+  unanswered: ({ id: volumeId, name, node_id, standby, awaited_nodes: ids }, formatter) => {
     const clone = ids.includes(node_id) ? standby?.last_clone : null;
-    const promotion = clone ? `The standby on ${formatter.formatNode(clone.node_id)} can then be promoted. ` : '';
+    const promotion = clone ? `. The standby on ${formatter.formatNode(clone.node_id)} can then be promoted` : '';
     const nodes = ids.map((id) => formatter.formatNode(id)).sort();
     const [themOrIt, theyAreOrItIs] = nodes.length === 1 ? ['it', 'it is'] : ['them', 'they are'];
+    const { steps, recovered } = formatter.adviseOnLostNodes(ids);
+    const isRecovered = recovered.some(({ id }) => id === volumeId);
+    const shortcut = isRecovered ? '' : `. To wait no longer, ${formatter.describeRecovery()}`;
     return {
       text: `volume ${name} may have newer data on ${formatShortList(nodes)}, from which there is no answer since the managers were recovered`,
-      advice:
-        `Bring ${themOrIt} back. If ${theyAreOrItIs} gone for good, ${formatter.adviseOnRemoval(ids)}. ` +
-        `${promotion}To wait no longer, ${formatter.describeRecovery()}`,
+      advice: `Bring ${themOrIt} back. If ${theyAreOrItIs} gone for good, ${steps}${promotion}${shortcut}`,
     };
   },
   replaced: (volume, formatter) => {
@@ -283,9 +293,8 @@ class VolumeAdviceFormatter {
     return `"swarm volume use ${this.#ref} ${nodeId === undefined ? 'NODE' : this.formatNodeArgument(nodeId)}"`;
   }
 
-  adviseOnRemoval(nodeIds: readonly string[]): string {
-    const names = nodeIds.map((id) => this.formatNodeArgument(id)).sort();
-    return adviseOnNodeRemoval(this.#context, nodeIds, `"swarm node rm --force ${names.join(' ')}"`);
+  adviseOnLostNodes(nodeIds: readonly string[]): LostNodesAdvice {
+    return this.#context.adviseOnLostNodes?.(nodeIds) ?? { steps: 'follow the steps of "swarm status"', recovered: [] };
   }
 
   /** The choice of the true copy settles a doubt, whether or not a task can start. */
@@ -377,7 +386,7 @@ class VolumeAdviceFormatter {
         ),
       ),
       ...listAwaitedHolders(volume, this.#view).map((id) =>
-        createStep(`bring back ${this.formatNode(id)}, which has the backup of ${volume.name}`, 'some'),
+        createStep(`bring back ${this.formatNode(id)}, which has the backup of ${formatRecordName(volume)}`, 'some'),
       ),
       ...fallbacks.map((candidate) => this.#tryFallback(candidate)),
       ...(membership ? this.#listMemberOptions(membership) : [this.#tryEmptyStart()]),

@@ -212,7 +212,7 @@ test('recovery: it waits for a node that is down, however long, and then takes t
   await world.setNode('h2', 'down');
   await recover();
   await pass(24 * 60 * MINUTE);
-  assert.match(said(), /may have newer data on h2.*"swarm node rm --force h2".*"swarm volume use data h1"/);
+  assert.match(said(), /may have newer data on h2.*"swarm status".*"swarm volume use data h1"/);
   await world.setNode('h2', 'ready');
   assert.deepEqual([world.volume().survey, world.records()], ['done', ['data on h2 for db; split on h1']]);
 });
