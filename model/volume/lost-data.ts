@@ -17,7 +17,7 @@ import { computeBackupAge, describeLostWrites, findLatestBackupAge, type BackupA
 import { isBackupReachable } from './built-in.js';
 import type { DoubtView } from './doubts.js';
 import { hasSurvivingMajority, listFallbacks } from './fallbacks.js';
-import { formatRecordName } from './host-folder.js';
+import { findRecordLabel, formatRecordName } from './host-folder.js';
 import { awaitsFolderOfVolumeNode } from './lost-folders.js';
 import { findMembership, getDataStoreName } from './membership.js';
 
@@ -33,6 +33,8 @@ export interface LostVolume {
   age: BackupAge;
   /** For how long it was written after that backup. Infinity if that is unknown. */
   lostSpan: Millis;
+  /** Its target may have later backups, which the restore then takes. */
+  isUpperBound?: boolean;
 }
 
 /** A stack that returns to its last good set as a whole, since its lost volumes alone would not fit the rest. */
@@ -66,7 +68,10 @@ export function planLostData(nodeIds: readonly string[], view: LostDataView, now
     const [best] = listFallbacks(volume, view);
     if (best?.kind !== 'backup' || best.age.caveat === 'replaced') return [];
     if (isBeingRestored(volume) || isPromoting(volume) || awaitsFolderOfVolumeNode(volume, view)) return [];
-    return [{ volume, age: best.age, lostSpan: findLastWriteTime(volume, view, now) - best.age.savedUntil }];
+    const lostSpan = findLastWriteTime(volume, view, now) - best.age.savedUntil;
+    // The leader asks holders for later backups, but no target.
+    const isUpperBound = volume.backup_status.holder_ids.length === 0 && predatesRecovery(volume, view);
+    return [{ volume, age: best.age, lostSpan, isUpperBound }];
   });
   const stacks = [...new Set(candidates.flatMap(({ volume }) => volume.stacks))].flatMap(
     (stack) => planWholeRestore(stack, candidates, view, now) ?? [],
@@ -78,6 +83,10 @@ export function planLostData(nodeIds: readonly string[], view: LostDataView, now
   const planned = [...withStacks, ...volumes.map(({ volume }) => volume)];
   return { volumes, stacks, others: all.filter((volume) => !planned.includes(volume)) };
 }
+
+/** Whether the managers were recovered since the last backup that they know, so that they may have missed later ones. */
+export const predatesRecovery = ({ backup_status }: Volume, view: Pick<LostDataView, 'cluster'>): boolean =>
+  parseTime(view.cluster()?.recovered_at ?? '') > parseTime(backup_status.last_good_at);
 
 /** The time after which a lost host has lost nothing more. The store does not know it for a removed node. */
 function findLastWriteTime({ node_id }: Volume, view: LostDataView, now: Millis): Millis {
@@ -156,14 +165,17 @@ export function findLaterConversion(volume: Volume, { takenAt }: BackupAge, view
 }
 
 /** Returns what the worst of these restores gives up, as in "12 minutes of writes". */
-export function describeWorstLoss(restores: readonly Pick<LostVolume, 'age' | 'lostSpan'>[]): string {
-  const { age, lostSpan } = restores.reduce((worst, each) => (each.lostSpan > worst.lostSpan ? each : worst));
-  return describeLostWrites({ ...age, savedUntil: 0 }, lostSpan);
+export function describeWorstLoss(restores: readonly Omit<LostVolume, 'volume'>[]): string {
+  const { age, lostSpan, isUpperBound } = restores.reduce((worst, each) =>
+    each.lostSpan > worst.lostSpan ? each : worst,
+  );
+  const bound = isUpperBound && lostSpan >= MINUTE && lostSpan < Infinity ? 'at most ' : '';
+  return bound + describeLostWrites({ ...age, savedUntil: 0 }, lostSpan);
 }
 
 /** Returns "volume NAME" or "folder PATH". */
-export const describeLostRecord = ({ id, host_folder }: Pick<Volume, 'id' | 'host_folder'>): string =>
-  host_folder ? `folder ${host_folder.path}` : `volume ${id}`;
+export const describeLostRecord = (record: Volume): string =>
+  `${record.host_folder ? 'folder' : 'volume'} ${findRecordLabel(record) ?? record.id}`;
 
 /** Returns the step of advice that offers the command, or undefined if that would restore nothing. */
 export function adviseOnNodeRestore({ volumes, stacks }: LostDataPlan, view: LostDataView): string | undefined {

@@ -2,14 +2,20 @@
  * Serves `swarm node restore`. It begins an ordinary restore for each volume of the lost nodes, all in one transaction,
  * so that the leader finishes them whatever happens to the command.
  */
-import { parseTime, type Clock } from '../../../lib/clock.js';
+import { type Clock } from '../../../lib/clock.js';
 import { getErrorMessage, SwarmError, swarmError } from '../../../lib/errors.js';
 import { generateId } from '../../../lib/id.js';
 import type { Random } from '../../../lib/random.js';
 import { isBeingRestored } from '../../../model/volume/activity.js';
 import { listRecoveryOptions } from '../../../model/volume/doubts.js';
+import { formatRecordName } from '../../../model/volume/host-folder.js';
 import { findJointBackup } from '../../../model/volume/joint-backup.js';
-import { describeWorstLoss, findLaterConversion, planLostData } from '../../../model/volume/lost-data.js';
+import {
+  describeWorstLoss,
+  findLaterConversion,
+  planLostData,
+  predatesRecovery,
+} from '../../../model/volume/lost-data.js';
 import { awaitsFolderOfVolumeNode } from '../../../model/volume/lost-folders.js';
 import { makeBackupChoice } from '../../../proto/blank.js';
 import type { RestoreNodesRequest } from '../../../proto/gen/swarm/v1/RestoreNodesRequest.js';
@@ -117,11 +123,10 @@ function resolveLostNode(view: StoreView, ref: string): ReturnType<typeof resolv
  * confirmed a later backup of only some of its volumes.
  */
 function chooseLastBackup(view: StoreView, volume: Volume): BackupChoice {
-  const { restored, archive, suspect, last_snapshot, last_good_at } = volume.backup_status;
+  const { restored, archive, suspect, last_snapshot } = volume.backup_status;
   if (restored) return restored;
   // A database goes to the end of its WAL. After a recovery of the managers, the record may lack many backups.
-  const isOutdated = parseTime(view.cluster()?.recovered_at ?? '') > parseTime(last_good_at);
-  if (!suspect && (archive || isOutdated)) return makeBackupChoice();
+  if (!suspect && (archive || predatesRecovery(volume, view))) return makeBackupChoice();
   return makeBackupChoice({ snapshot: findJointBackup(volume, view)?.snapshot ?? last_snapshot });
 }
 
@@ -129,5 +134,5 @@ function explainOmission(view: StoreView, volume: Volume, now: number): string {
   const steps = awaitsFolderOfVolumeNode(volume, view)
     ? 'first remove the node, which also has a folder of its tasks'
     : listRecoveryOptions(volume, view, { now }).join(', or ');
-  return `the volume ${volume.name} is not restored. To end the wait of its tasks, ${steps}`;
+  return `the volume ${formatRecordName(volume)} is not restored. To end the wait of its tasks, ${steps}`;
 }

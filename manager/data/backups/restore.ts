@@ -77,6 +77,7 @@ async function restore(run: VolumeOperationRun, options: StageOptions): Promise<
   if (!volume.has_data) await run.hold(limits.restore_timeout_ms);
   if (operation.attempts > 1) await discardStagingVolume(run, options, signal);
   const staged = await stageBackup(run, options);
+  const aheadNotes = await describeVolumesAhead(run, options.callNode, staged.backup);
   await archiveLastCommits(run, options);
   if (mayBeAbandoned(view, volume)) await checkDataNotReturned(run, options.callNode);
   checkStillNeeded(view, view.volumes.get(volume.id) ?? volume);
@@ -96,7 +97,7 @@ async function restore(run: VolumeOperationRun, options: StageOptions): Promise<
     ...listBackupAgeWarnings(volume, staged.moment).map(capitalize),
     ...describeOldData(view, volume, nodeId, setAside),
     ...interruptedNote,
-    ...describeVolumesAhead(view, volume, staged.backup.snapshot),
+    ...aheadNotes,
     ...describeVolumesOnOtherNodes(view, volume, nodeId),
   ];
   return {
@@ -307,6 +308,6 @@ function describeVolumesOnOtherNodes(view: StoreView, volume: Volume, nodeId: st
     .map((other) => {
       const [ref, node] = [formatStoredVolumeRef(view, other), formatNodeName(view, nodeId)].map(shellQuote);
       const command = isNodeGone(view, other.node_id) ? `restore ${ref} --node ${node}` : `move ${ref} ${node}`;
-      return `Its tasks also need ${other.name} there: use "swarm volume ${command}"`;
+      return `Its tasks also need ${formatRecordName(other)} there: use "swarm volume ${command}"`;
     });
 }

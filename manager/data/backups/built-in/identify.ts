@@ -1,4 +1,7 @@
-/** Gives unknown folders back to their subjects. Restored managers lack the records that came after their backup. */
+/**
+ * Tells restored managers what came after their backup. It gives unknown folders back to their subjects, and lets the
+ * records of known ones name their last backups.
+ */
 import { formatRfc3339, HOUR, parseTime, type Millis } from '../../../../lib/clock.js';
 import { SwarmError } from '../../../../lib/errors.js';
 import { STACK_LABEL } from '../../../../model/labels.js';
@@ -9,14 +12,14 @@ import type { HeldRepository } from '../../../../proto/types.js';
 import { formatNodeName } from '../../../rules/volumes/find.js';
 import type { StoreView } from '../../../store/types.js';
 import { listHeldBackups, type HolderCaller } from './list.js';
-import { buildSubjectWrites } from './records.js';
+import { buildLaterBackupWrites, buildSubjectWrites, getLastGoodTime, NO_SUBJECT } from './records.js';
 import { computeSubjectSuffix, getSubjectSuffix, planBackupKey } from './target.js';
 
 const NAMING_TIME: Millis = HOUR;
 
 /** A folder counts only once its password has opened it, since a holder can give a folder any name. */
 export async function identifyFolders(caller: HolderCaller, nodeId: string): Promise<void> {
-  const { store, clock, signal } = caller;
+  const { store, clock } = caller;
   const unknown = store.view.heldRepositories.byNode(nodeId).filter(isUnknownRepository);
   if (unknown.length === 0) return;
   const subjects = new Map(listSubjects(store.view).map((each) => [computeSubjectSuffix(store.view, each), each]));
@@ -25,13 +28,7 @@ export async function identifyFolders(caller: HolderCaller, nodeId: string): Pro
     // Any other folder is opened only to learn its stack. That of another swarm never opens.
     const isNew = clock.now() < parseTime(folder.created_at) + NAMING_TIME;
     if (subject === undefined && (folder.stack !== '' || !isNew)) continue;
-    const backups = await listHeldBackups(caller, { ...folder, volume_id: subject ?? folder.id }).catch(
-      (error: unknown) => {
-        // It stays unknown until the next measurement.
-        if (signal.aborted || !(error instanceof SwarmError)) throw error;
-        return [];
-      },
-    );
+    const backups = await tryListBackups(caller, { ...folder, volume_id: subject ?? folder.id });
     if (backups.length === 0) continue;
     await store.update((view) => {
       const record = view.heldRepositories.get(folder.id);
@@ -48,6 +45,33 @@ export async function identifyFolders(caller: HolderCaller, nodeId: string): Pro
     });
   }
 }
+
+/** Reads each repository whose record may be outdated, unless its id is in `readIds`, and adds it there. */
+export async function findLaterBackups(caller: HolderCaller, nodeId: string, readIds: Set<string>): Promise<void> {
+  const { store } = caller;
+  const recoveredAt = parseTime(store.view.cluster()?.recovered_at ?? '');
+  const mayBeOutdated = (record: HeldRepository): boolean =>
+    record.volume_id !== NO_SUBJECT && record.bytes > 0 && getLastGoodTime(record) < recoveredAt;
+  for (const folder of store.view.heldRepositories.byNode(nodeId).filter(mayBeOutdated)) {
+    const backups = readIds.has(folder.id) ? [] : await tryListBackups(caller, folder);
+    if (backups.length === 0) continue;
+    await store.update((view) => {
+      const record = view.heldRepositories.get(folder.id);
+      if (record?.node_id !== nodeId || !mayBeOutdated(record)) return [];
+      // The procedure of a backup since the recovery records its own result.
+      const last = findLastGood(backups.filter(({ time }) => parseTime(time) < recoveredAt));
+      return last ? buildLaterBackupWrites(view, record, last) : [];
+    });
+    readIds.add(folder.id);
+  }
+}
+
+/** Returns none after a failure, since the next measurement tries again. */
+const tryListBackups = (caller: HolderCaller, record: HeldRepository): Promise<StoredBackup[]> =>
+  listHeldBackups(caller, record).catch((error: unknown) => {
+    if (caller.signal.aborted || !(error instanceof SwarmError)) throw error;
+    return [];
+  });
 
 /** Whether the subject is a later volume of the same name, as after a deploy that has begun without the lost data. */
 function hasOtherData(view: StoreView, subject: string, backups: readonly StoredBackup[]): boolean {
@@ -78,21 +102,24 @@ function withBackups(
   subject: string,
   backups: readonly StoredBackup[],
 ): HeldRepository {
-  const last = backups.findLast(({ suspect, set }) => !suspect && !set?.['missing']);
-  // The status of a stack names a set by its id, and has the time and the size of its volumes.
-  const tags = last?.kind === 'set' ? last.set : undefined;
   return {
     ...record,
     volume_id: subject,
     stack:
       parseBackupSetRepositoryId(subject) ?? backups.at(-1)?.set?.stack ?? view.volumes.get(subject)?.creator ?? '',
     is_created: true,
-    last_good: last
-      ? {
-          time: tags?.['time'] ?? last.time,
-          snapshot: tags?.id ?? last.snapshot,
-          bytes: Number(tags?.['bytes'] ?? last.bytes),
-        }
-      : null,
+    last_good: findLastGood(backups),
+  };
+}
+
+function findLastGood(backups: readonly StoredBackup[]): HeldRepository['last_good'] {
+  const last = backups.findLast(({ suspect, set }) => !suspect && !set?.['missing']);
+  if (!last) return null;
+  // The status of a stack names a set by its id, and has the time and the size of its volumes.
+  const tags = last.kind === 'set' ? last.set : undefined;
+  return {
+    time: tags?.['time'] ?? last.time,
+    snapshot: tags?.id ?? last.snapshot,
+    bytes: Number(tags?.['bytes'] ?? last.bytes),
   };
 }

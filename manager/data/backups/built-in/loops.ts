@@ -13,6 +13,7 @@ import { isNodeUp } from '../nodes.js';
 import { mayAdopt } from './adoption.js';
 import { giveWay } from './give-way.js';
 import { supportsDefaultBackups } from './holders.js';
+import { findLaterBackups } from './identify.js';
 import type { HolderCaller } from './list.js';
 import { measureHolder } from './measure.js';
 import { findSubjectStatus, isHolderUp, NO_HOLDER } from './records.js';
@@ -80,6 +81,8 @@ export class HolderLoop extends KeyedLoop<HolderLoopOptions> {
   readonly name = 'holders';
   /** When this leader has last measured each holder, in monotonic time. */
   readonly #measuredAt = new Map<string, Millis>();
+  /** The repositories in which this leader has looked for backups that restored managers do not know. */
+  readonly #readIds = new Set<string>();
 
   protected reconcile(nodeId: string): Promise<void> {
     const { store, callNode, clock, log } = this.options;
@@ -138,6 +141,7 @@ export class HolderLoop extends KeyedLoop<HolderLoopOptions> {
       (await giveWay(caller, nodeId, { isDiskFilling: true }))
     )
       await removeDiscarded(caller, nodeId);
+    if (this.#mayLackRecords) await findLaterBackups(caller, nodeId, this.#readIds);
     this.#measuredAt.set(nodeId, clock.monotonic());
   }
 
@@ -154,6 +158,7 @@ export class HolderLoop extends KeyedLoop<HolderLoopOptions> {
     const { heldRepositories, nodes } = this.options.store.view;
     for (const { node_id } of heldRepositories.values()) this.enqueueAfter(node_id, SAMPLE_INTERVAL);
     this.#measuredAt.clear();
+    this.#readIds.clear();
     if (this.#mayLackRecords) this.enqueueEach(nodes.values(), ({ id }) => this.enqueue(id));
     if (heldRepositories.size > 0) this.enqueue(NO_HOLDER);
   }

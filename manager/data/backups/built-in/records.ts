@@ -116,6 +116,26 @@ export function buildRecordWrites(
   return buildSubjectWrites(view, old.volume_id, records, patch);
 }
 
+/** Returns the writes that record a good backup in this repository, unless the records know it or a later one. */
+export function buildLaterBackupWrites(
+  view: StoreView,
+  record: HeldRepository,
+  backup: NonNullable<HeldRepository['last_good']>,
+): StoreChange[] {
+  const { volume_id: subject, node_id } = record;
+  const { time, snapshot, bytes } = backup;
+  if (parseTime(time) <= getLastGoodTime(record) || snapshot === record.last_good?.snapshot) return [];
+  const next = { ...record, is_created: true, last_good: backup };
+  const status = findSubjectStatus(view, subject);
+  if (!status || parseTime(status.last_good_at) >= parseTime(time)) return buildRecordWrites(view, record, next);
+  const volume = view.volumes.get(subject);
+  const isCurrentData = !volume || !wasReplacedSince(volume, time);
+  return buildRecordWrites(view, record, next, {
+    ...{ holder_ids: [node_id], last_good_at: time, last_snapshot: snapshot, last_bytes: bytes, content_id: '' },
+    ...(isCurrentData && { restored: null, has_other_data: false }),
+  });
+}
+
 function buildStatusWrites(view: StoreView, subject: string, status: BackupStatus): StoreChange[] {
   if (isSameMessage(status, findSubjectStatus(view, subject))) return [];
   const [volume, record] = [
