@@ -56,6 +56,15 @@ test('history checker: the restore of a folder allows the volume that is bound t
   assert.deepEqual(judge({ runs, commands: [restore('/srv/db2')] }), ['lost numbers']);
 });
 
+test('history checker: a restore names an anonymous volume by its path and its task', () => {
+  const volume = `volume/${'a'.repeat(64)}`;
+  const runs = [database('a', `h2:${volume}`, 0, 102, 'h2'), database('b', `h1:${volume}`, 102)];
+  const restore = (task: string) =>
+    command(100, 'node restore h2', `~ volume ${runs[0]!.mounts[0]!.target} of ${task} (on h1)\nContinue? [y/N]`);
+  assert.deepEqual(judge({ runs, commands: [restore('shop_db.1')] }), []);
+  assert.deepEqual(judge({ runs, commands: [restore('shop_web.1')] }), ['lost numbers']);
+});
+
 test('history checker: a consent counts only once', () => {
   const runs = [
     database('a', 'h1:volume/db1', 0, 52),

@@ -52,6 +52,7 @@ const UNMOUNTED_DIRECTORY = /without its data at \S+ which stays in the (?:volum
 const LEFT_DIRECTORY = /The data stays in the (?:volume|folder) (\S+?)\.?(?: |$)/g;
 const ANONYMOUS_SUCCESSOR = /"swarm volume cp \S+ \S+:([^\s"]+)"/g;
 const PLANNED_VOLUME = /^~ (?:volume|folder) ([^@\s]+)\S* \(on /gm;
+const PLANNED_ANONYMOUS = /^~ volume (\/\S* of [^.\s]+)\S* \(on /gm;
 const ONLY_COPY = /[Nn]ode (\S+) has the only copy of (.*?)\. Without/;
 
 const wasAsked = (command: CommandRecord): boolean => getOutput(command).includes('[y/N]');
@@ -99,12 +100,16 @@ function findScope(
   }
   if (line.startsWith('node restore')) {
     const planned = [...getOutput(command).matchAll(PLANNED_VOLUME)].map(([, name = '']) => name);
+    const anonymous = [...getOutput(command).matchAll(PLANNED_ANONYMOUS)].map(([, label = '']) => label);
     if (getOutput(command).includes(`Stack ${stack}: backup set`))
       return { allows: () => true, isExplicit: hasAgreed(command), fallback: { source: 'backup', stack } };
     // A volume with `o: bind` is planned as its folder.
-    const isPlanned = ({ source, directory }: RunMount): boolean =>
-      planned.some((name) => name === source || directory.endsWith(`:${name}`));
-    const sources = servers.flatMap(listData).flatMap((mount) => (isPlanned(mount) ? mount.source : []));
+    const isPlanned = ({ service }: ContainerRun, { source, target, directory }: RunMount): boolean =>
+      planned.some((name) => name === source || directory.endsWith(`:${name}`)) ||
+      (/^[\da-f]{64}$/.test(source) && anonymous.includes(`${target} of ${service}`));
+    const sources = servers.flatMap((server) =>
+      listData(server).flatMap((mount) => (isPlanned(server, mount) ? mount.source : [])),
+    );
     const [scope, [volume]] = [allowSources(sources, hasAgreed(command)), sources];
     return scope && volume ? { ...scope, fallback: { source: 'backup', stack, volume } } : undefined;
   }

@@ -74,5 +74,5 @@ test("a stack takes the anonymous volumes that its slots keep along, also a form
     copies.map(({ nodeId, name }) => `${nodeId}:${name}`),
     ['n2:aside', 'n1:a', 'n1:b'],
   );
-  assert.deepEqual(kept, ['Volume c stays, since service pr_x_db uses it.']);
+  assert.deepEqual(kept, ['Volume /data of pr_x_db.1 stays, since service pr_x_db uses it.']);
 });

@@ -5,6 +5,7 @@
 import type { ServiceSpec, Volume } from '../../proto/types.js';
 import { hasStackPrefix } from '../access/volume-owners.js';
 import { STACK_LABEL, STANDBY_STACK_LABEL } from '../labels.js';
+import { formatRecordName } from '../volume/host-folder.js';
 import { resolveNodeIndependentVolumeName } from '../volume/names.js';
 import { buildSlotTasks } from '../volume/policy.js';
 import { listKnownCopies } from '../volume/refs.js';
@@ -12,6 +13,11 @@ import { listKnownCopies } from '../volume/refs.js';
 export interface VolumeLocation {
   nodeId: string;
   name: string;
+}
+
+export interface RemovedCopy extends VolumeLocation {
+  /** How users know an anonymous volume. */
+  label?: string;
 }
 
 export interface VolumeOwnershipInput {
@@ -32,7 +38,7 @@ export interface StackVolumeRemovalPlan {
    * The copies to delete. The true copy of a volume, which its tasks use, comes last, so that no other copy takes its
    * place.
    */
-  copies: VolumeLocation[];
+  copies: RemovedCopy[];
   /** For each volume that is kept, a sentence with the reason. */
   kept: string[];
 }
@@ -84,11 +90,12 @@ export function planStackVolumeRemoval(
     const owner = record.anonymous?.service;
     if (!specs.some(({ name }) => name === owner)) continue;
     const user = otherServices.find(({ name }) => name === owner)?.name ?? serviceByVolume.get(record.name);
-    if (user) result.kept.push(`Volume ${record.name} stays, since service ${user} uses it.`);
+    const label = formatRecordName(record);
+    if (user) result.kept.push(`Volume ${label} stays, since service ${user} uses it.`);
     else
       result.copies.push(
         ...listKnownCopies(record)
-          .map(({ nodeId, name }) => ({ nodeId, name }))
+          .map(({ nodeId, name }) => ({ nodeId, name, label }))
           .reverse(),
       );
   }

@@ -6,6 +6,7 @@ import { formatRfc3339, parseTime, type Millis } from '../../lib/clock.js';
 import { BACKUP_CAVEATS, describeWriteSpan, type BackupCaveat } from '../../lib/data-at-risk-text.js';
 import { formatSpan } from '../../lib/format.js';
 import type { Volume } from '../../proto/types.js';
+import { formatRecordName } from './host-folder.js';
 import { findJointBackup, type VolumeRecordLookup } from './joint-backup.js';
 import { getRestorableSpan } from './restorable.js';
 import { truncateToSecond } from './spans.js';
@@ -58,7 +59,9 @@ export const describeLostWrites = ({ savedUntil, caveat }: BackupAge, now: Milli
 /** Returns a warning if a backup of the volume that was made at `time` may lack writes from before then. */
 export function listBackupAgeWarnings(volume: Volume, time: string): string[] {
   const { caveat } = computeBackupAge([volume], parseTime(time));
-  return caveat ? [`the data of ${volume.name} may be older than its backup, since ${BACKUP_CAVEATS[caveat]}`] : [];
+  return caveat
+    ? [`the data of ${formatRecordName(volume)} may be older than its backup, since ${BACKUP_CAVEATS[caveat]}`]
+    : [];
 }
 
 /** Returns sentences, without the last period, on the backup that the last automatic restore has used. */

@@ -1,6 +1,7 @@
 /** `swarm node restore`: brings back the data of lost nodes from its backups, on other nodes. */
 import { swarmError } from '../../../lib/errors.js';
 import type { ConsentOptions } from '../../../model/questions/consent.js';
+import { findRecordLabel } from '../../../model/volume/host-folder.js';
 import { describeLostRecord } from '../../../model/volume/lost-data.js';
 import { createWarning } from '../../../model/warnings/warning.js';
 import type { RestoreNodesResponse } from '../../../proto/gen/swarm/v1/RestoreNodesResponse.js';
@@ -56,7 +57,7 @@ async function restoreNodes(app: App, refs: readonly string[], options: Options)
     const begun = await app.cluster.restoreNodes({ ...request, replace, dry_run: false });
     skipped = begun.skipped;
     const started = begun.volumes.flatMap(({ volume }) =>
-      volume ? { volume: makeVolume(volume), ref: volume.id } : [],
+      volume ? { volume: makeVolume(volume), ref: volume.id, label: findRecordLabel(makeVolume(volume)) } : [],
     );
     codes.push(await followVolumeOperations(app, started, options));
   }

@@ -9,9 +9,11 @@ import { limits } from '../../../lib/limits.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import {
   planStackVolumeRemoval,
+  type RemovedCopy,
   type StackVolumeRemovalPlan,
   type VolumeLocation,
 } from '../../../model/stack/own-volumes.js';
+import { formatRecordName } from '../../../model/volume/host-folder.js';
 import { formatExactVolumeRef } from '../../../model/volume/names.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import { fetchClusterObjects } from '../../../client/stack/make-plan.js';
@@ -63,7 +65,7 @@ export async function findStackVolumes(
  * Deletes the copies, or gives them up if their nodes have left the cluster. `checkCommand` is suggested to the user if
  * a call's outcome is unknown.
  */
-export async function removeVolumeCopies(app: App, copies: readonly VolumeLocation[]): Promise<ExitCode> {
+export async function removeVolumeCopies(app: App, copies: readonly RemovedCopy[]): Promise<ExitCode> {
   const { cluster, io } = app;
   const nodeNamesById = await fetchNodeNames(app, copies.length > 0);
   const options = { checkCommand: 'swarm volume ls', timeoutMs: limits.volume_removal_ms };
@@ -76,8 +78,9 @@ export async function removeVolumeCopies(app: App, copies: readonly VolumeLocati
   const code = await runForEach(
     app,
     copies.filter(({ nodeId }) => nodeNamesById.has(nodeId)),
-    async ({ nodeId: node, name }) => {
-      io.out(`Removing volume ${nodeNamesById.get(node) ?? node}:${name}\n`);
+    async ({ nodeId: node, name, label }) => {
+      const nodeName = nodeNamesById.get(node) ?? node;
+      io.out(`Removing volume ${label ? `${label} on ${nodeName}` : `${nodeName}:${name}`}\n`);
       for (; ; await sleep(io.clock, RETRY_DELAY_MS)) {
         try {
           return void (await cluster.removeVolumeCopy({ copy: { node, name }, force: true }, options));
@@ -98,7 +101,7 @@ async function giveUpLostData(app: App, lost: readonly VolumeLocation[]): Promis
     .filter((volume) => lost.some(({ nodeId, name }) => nodeId === volume.node_id && name === volume.name))
     .filter(({ has_driver, backup_status }) => !has_driver && backup_status.last_good_at === '');
   return runForEach(app, volumes, async (volume) => {
-    app.io.out(`Giving up the data of volume ${volume.name}, whose node was removed\n`);
+    app.io.out(`Giving up the data of volume ${formatRecordName(volume)}, whose node was removed\n`);
     await app.cluster.useVolume({ ref: formatExactVolumeRef(volume), force: true });
   });
 }

@@ -249,3 +249,26 @@ test('stack rm --volumes gives up data on a removed node, and says how long its 
   assert.match(err, /backups of shop_data stay on the nodes for 7 days.*swarm stack backups --delete shop/);
   assert.equal(view.volumes.get('lost')?.has_data, false);
 });
+
+test('stack rm --volumes names an anonymous volume by its path and its task', async (t) => {
+  const { world, view, succeed } = await start(t);
+  await succeed('stack rm shop');
+  const [name, anonymous] = ['a'.repeat(64), { service: 'shop_web', slot: 1, target: '/srv/anon' }];
+  const lost = { name, anonymous, node_id: 'removed', has_data: true, generation: 1, services: ['shop_web'] };
+  await world.store.update(() => [
+    {
+      action: 'create',
+      kind: 'volume',
+      object: makeVolume({ id: name, ...lost, backup_status: { holder_ids: ['n1'] } }),
+    },
+    ...Array.from(view.nodes.values(), (node) => ({
+      action: 'update' as const,
+      kind: 'node' as const,
+      object: { ...node, status: { ...node.status, state: 'down' as const } },
+    })),
+  ]);
+  const { out, err } = await succeed('stack rm --volumes shop');
+  assert.match(err, /backups of \/srv\/anon of shop_web\.1 stay/);
+  assert.match(out, /data of volume \/srv\/anon of shop_web\.1,/);
+  assert.doesNotMatch(out + err, /a{64}/);
+});

@@ -7,6 +7,7 @@ import { Option } from 'commander';
 import { formatCount } from '../../../lib/format.js';
 import { limits } from '../../../lib/limits.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
+import { formatRecordName } from '../../../model/volume/host-folder.js';
 import type { Service } from '../../../proto/types.js';
 import { fetchStackHistory } from '../../../client/history.js';
 import { listStackObjects, removeStackObjects, type StackObjects } from '../../../client/stack/remove.js';
@@ -118,7 +119,8 @@ async function purgeStack(
   if (specs.length + objects.resources.length + volumeNames.length + variables.length === 0)
     await reportNothingFound(app, stack);
   else if (isInteractive(app)) {
-    const data = volumeNames.length > 0 ? ` and the data in ${volumeNames.join(', ')}` : '';
+    const labels = [...new Set(volumeCopies.map(({ name, label = name }) => label))];
+    const data = labels.length > 0 ? ` and the data in ${labels.join(', ')}` : '';
     if (!(await confirm(app, `Delete stack ${stack}${data}? This cannot be undone.`))) {
       io.err(`Stack ${stack} was not changed.\n`);
       return exitCodes.failed;
@@ -143,7 +145,7 @@ async function describeRemainingBackups(app: App, stack: string, volumeNames: re
     ({ name, backup_status }) => volumeNames.includes(name) && backup_status.holder_ids.length > 0,
   );
   if (held.length === 0) return [];
-  const names = formatShortList([...new Set(held.map(({ name }) => name))]);
+  const names = formatShortList([...new Set(held.map(formatRecordName))]);
   return [
     `The default backups of ${names} stay on the nodes for ${KEPT_DAYS}, and are then deleted. ` +
       `To delete them sooner: swarm stack backups --delete ${shellQuote(stack)}`,

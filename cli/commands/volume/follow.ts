@@ -30,6 +30,8 @@ export interface StartedVolumeOperation {
   volume: Volume;
   /** The user's name for the volume. */
   ref: string;
+  /** Stands for `ref` in progress and results, but not in commands. */
+  label?: string | undefined;
 }
 
 export const addFollowOptions = (command: Command, app: App): Command =>
@@ -77,28 +79,28 @@ export async function followVolumeOperations(
   flags: FollowFlags,
 ): Promise<ExitCode> {
   const { io } = app;
-  const trackers = started.map(({ volume, ref }) => new OperationTracker(volume, ref));
+  const trackers = started.map((each) => new OperationTracker(each));
   const check = async (): Promise<PollResult> => {
     for (const tracker of trackers) await tracker.refresh(app);
     const running = trackers.filter(({ isRunning }) => isRunning);
-    const lines = running.flatMap(({ ref, operation }) =>
-      renderOperation(io, ref, (amount) => describeOperationProgress(operation, amount)),
+    const lines = running.flatMap(({ label, operation }) =>
+      renderOperation(io, label, (amount) => describeOperationProgress(operation, amount)),
     );
     return { done: running.length === 0, lines };
   };
   const outcome = flags.detach ? 'done' : await poll(app, chooseDisplay(app, flags), check, { pause: 250 });
   let code: ExitCode = exitCodes.done;
-  for (const { ref, operation, backups, isRunning } of trackers) {
+  for (const { ref, label, operation, backups, isRunning } of trackers) {
     app.result.add({ volume: ref, ...toOperationFields(operation), ...getDataLocationFields(operation, backups) });
     app.result.addWarnings(operation.warnings);
     if (isRunning) {
-      if (!flags.quiet || outcome === 'interrupted') io.err(formatContinuesInBackground(ref, operation));
+      if (!flags.quiet || outcome === 'interrupted') io.err(formatContinuesInBackground(ref, label, operation));
     } else if (operation.state !== 'succeeded') {
-      code = app.fail(createOperationError(operation, describeOperationOutcome(ref, operation)));
+      code = app.fail(createOperationError(operation, describeOperationOutcome(label, operation)));
     } else if (operation.kind === 'backup' && backups.suspect) {
-      const reason = `${describeOperationOutcome(ref, operation)}\n${formatSuspectBackupAdvice(backups, ref)}.`;
+      const reason = `${describeOperationOutcome(label, operation)}\n${formatSuspectBackupAdvice(backups, ref)}.`;
       code = app.fail(swarmError('BACKUP_STORED_SUSPECT', { why: reason }));
-    } else if (!flags.quiet) io.out(`${describeOperationOutcome(ref, operation)}\n`);
+    } else if (!flags.quiet) io.out(`${describeOperationOutcome(label, operation)}\n`);
   }
   return outcome === 'interrupted' ? exitCodes.interrupted : code;
 }
@@ -114,12 +116,14 @@ function getDataLocationFields(
 
 class OperationTracker {
   readonly ref: string;
+  readonly label: string;
   operation: VolumeOperation;
   backups: BackupStatus;
   readonly #volume: Volume;
 
-  constructor(volume: Volume, ref: string) {
+  constructor({ volume, ref, label = ref }: StartedVolumeOperation) {
     this.ref = ref;
+    this.label = label;
     this.#volume = volume;
     this.backups = volume.backup_status;
     // A short operation may have finished, and moved to the history, before the response was sent.
@@ -142,6 +146,6 @@ class OperationTracker {
   }
 }
 
-const formatContinuesInBackground = (ref: string, { kind }: VolumeOperation): string =>
-  `The ${kind} of ${ref} continues in the background.\n` +
+const formatContinuesInBackground = (ref: string, label: string, { kind }: VolumeOperation): string =>
+  `The ${kind} of ${label} continues in the background.\n` +
   `Use \`swarm volume inspect ${shellQuote(ref)}\` to check progress, or \`swarm volume cancel ${shellQuote(ref)}\` to stop it.\n`;

@@ -3,6 +3,7 @@ import { swarmError } from '../../../lib/errors.js';
 import { formatShortList } from '../../../lib/short-list.js';
 import { formatTaskName } from '../../../model/task/name.js';
 import { hasUnconfirmedEnd, mayStillWrite } from '../../../model/task/writing.js';
+import { formatRecordName } from '../../../model/volume/host-folder.js';
 import type { Task, Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { formatNodeName, listTasksOnTrueCopy } from './find.js';
@@ -32,8 +33,8 @@ export function describeSilentWriters(view: StoreView, volume: Volume): string |
   );
 }
 
-const describeWriters = (view: StoreView, { name, node_id }: Volume, tasks: readonly Task[]): string =>
-  `${formatShortList([...new Set(tasks.map(formatTaskName))])} may still write to the volume ${name} on ${formatNodeName(view, node_id)}`;
+const describeWriters = (view: StoreView, volume: Volume, tasks: readonly Task[]): string =>
+  `${formatShortList([...new Set(tasks.map(formatTaskName))])} may still write to the volume ${formatRecordName(volume)} on ${formatNodeName(view, volume.node_id)}`;
 
 /** Throws TASK_MAY_WRITE. */
 export function checkNoDownWriters(view: StoreView, volume: Volume): void {

@@ -11,6 +11,7 @@ import { mayStillWrite } from '../../../model/task/writing.js';
 import { resolveOnLossPolicy } from '../../../model/volume/binding.js';
 import { isBackupReachable, isBuiltIn } from '../../../model/volume/built-in.js';
 import { isTrueCopyLost } from '../../../model/volume/fallbacks.js';
+import { formatRecordName } from '../../../model/volume/host-folder.js';
 import { listNodeVolumes } from '../../../model/volume/lost-data.js';
 import { buildSlotTasks } from '../../../model/volume/policy.js';
 import type { RemoveNodeRequest } from '../../../proto/gen/swarm/v1/RemoveNodeRequest.js';
@@ -52,7 +53,7 @@ function describeBackups(view: StoreView, node: Node): string[] {
   const describe = (volumes: readonly Volume[], rest: string): string[] =>
     volumes.length === 0
       ? []
-      : [`node ${name} has the last backup of ${formatShortList(volumes.map((volume) => volume.name))}${rest}`];
+      : [`node ${name} has the last backup of ${formatShortList(volumes.map(formatRecordName))}${rest}`];
   return [
     ...describe(lost, ', which may be the only copy. First use "swarm node restore"'),
     ...describe(moving, '. Drain the node, and a new backup is made on another within minutes'),

@@ -10,7 +10,7 @@ import { isSchedulable } from '../../../model/node/schedulable.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import { isServiceBoundTo } from '../../../model/volume/copies.js';
-import { listRecordNames } from '../../../model/volume/host-folder.js';
+import { formatRecordName, listRecordNames } from '../../../model/volume/host-folder.js';
 import { getDataStoreName } from '../../../model/volume/membership.js';
 import { type MountingTask } from '../../../model/volume/names.js';
 import { buildSlotTasks } from '../../../model/volume/policy.js';
@@ -114,7 +114,7 @@ export function placeRestoredVolumes(
     );
     if (node) {
       const shortage = capacity.explainShortage(node, tasks);
-      const names = formatShortList(group.volumes.map(({ name }) => name));
+      const names = formatShortList(group.volumes.map(formatRecordName));
       if (shortage !== undefined)
         shortages.push(
           `no ready and active node has room for the tasks that need ${names}: ${formatNodeName(view, node.id)} cannot take ${shortage}`,
@@ -127,7 +127,7 @@ export function placeRestoredVolumes(
       else if (source.services.length === 0 && placed.some((other) => other.source.name === source.name))
         unplaced.push(source);
       else {
-        const why = `no node can take the volume ${source.name}. It must be ready, active and up to date, suit all services that mount it, and have no separate data under this name`;
+        const why = `no node can take the volume ${formatRecordName(source)}. It must be ready, active and up to date, suit all services that mount it, and have no separate data under this name`;
         throw swarmError('STACK_RESTORE_IMPOSSIBLE', { stack, why });
       }
     }

@@ -17,6 +17,7 @@ import { fitsPlacement } from '../../../model/service/placement.js';
 import { shouldHaveNoTasks } from '../../../model/service/stopped.js';
 import { formatRehearsalStackName, parseRehearsalStackName } from '../../../model/stack/backup.js';
 import { ensureVolumeAllows } from '../../../model/volume/arbiter.js';
+import { formatRecordName } from '../../../model/volume/host-folder.js';
 import { resolveNodeIndependentVolumeName, writesToVolume } from '../../../model/volume/names.js';
 import { buildFirstSlotTask, listNamedVolumeSources, buildSlotTasks } from '../../../model/volume/policy.js';
 import { listBackupAgeWarnings } from '../../../model/volume/backup-age.js';
@@ -110,8 +111,8 @@ export function planStackRestore(
         `${shortage}. The data is restored there, and the task waits until you make room or use "swarm volume move"`,
     ),
     ...unplaced.map(
-      ({ name, node }) =>
-        `no node is left for the copy of ${name} that a replica had on ${node}, so it stays in the target`,
+      (entry) =>
+        `no node is left for the copy of ${formatRecordName(entry)} that a replica had on ${entry.node}, so it stays in the target`,
     ),
     ...volumes.flatMap(({ record: { name } }) =>
       listServicesOutsideStack(view, stack, name).map(
@@ -320,10 +321,11 @@ function toVolumeStep(view: StoreView, { source, record, nodeId }: RestoredVolum
     if (is_read_only) return { kind: 'folder', name, action: 'create', detail: `${location}, unless it is there` };
     return { kind: 'folder', name, action: 'replace', detail: location + SET_ASIDE_DETAIL };
   }
-  if (!record.has_data) return { kind: 'volume', name: record.name, action: 'create', detail: location };
+  const name = formatRecordName({ ...record, anonymous: source.anonymous });
+  if (!record.has_data) return { kind: 'volume', name, action: 'create', detail: location };
   return {
     kind: 'volume',
-    name: record.name,
+    name,
     action: 'replace',
     detail: `${location}. Its present data is set aside on ${formatNodeName(view, record.node_id)}`,
   };

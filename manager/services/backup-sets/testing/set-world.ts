@@ -15,6 +15,7 @@ import type { ServiceSpec } from '../../../../proto/types.js';
 import { createBackupProcedure } from '../../../data/backups/backup.js';
 import { withBuiltInTarget } from '../../../data/backups/built-in/calls.js';
 import { HolderLoop, RepositoryUpkeepLoop } from '../../../data/backups/built-in/loops.js';
+import { createRestoreProcedure } from '../../../data/backups/restore.js';
 import { createSetBackupProcedure } from '../../../data/backups/set-backup.js';
 import { createSetRestoreProcedure } from '../../../data/backups/set-restore.js';
 import { NEVER, VAULT } from '../../../data/backups/testing/backup-world.js';
@@ -75,6 +76,7 @@ export class SetWorld {
     };
     const procedures = {
       backup: createBackupProcedure(options),
+      restore: createRestoreProcedure({ ...options, ...NO_PULLS }),
       'set backup': createSetBackupProcedure(options.callNode),
       'set restore': createSetRestoreProcedure({ ...options, ...NO_PULLS }),
     };
