@@ -76,7 +76,7 @@ export class Table {
     const version = this.cluster.view.services.byName(spec.name)?.version.index;
     return this.turn(call, 'updateService', { ref: spec.name, version, spec, ...more });
   }
-  /** Removes the stack's other services, as `--prune` does. */
+  /** Removes the stack's other services, as `--prune` does. A volume may lose its options without a question. */
   deploy(call: ClusterCall, specs: readonly ServiceSpec[], more = {}): Promise<string> {
     const { services, stackRevisions } = this.cluster.view;
     const live = [...services.byStack('shop')].map(({ spec }) => spec.name);
@@ -86,6 +86,7 @@ export class Table {
       follows: findLastRequestedRevision(stackRevisions.byStack('shop'))?.request_id,
       services: specs.map((spec) => ({ spec })),
       remove_services: live.filter((name) => !specs.some((spec) => spec.name === name)),
+      accepted: { values: ['split-data'] },
       ...more,
     });
   }
