@@ -40,7 +40,7 @@ const TOLERATED: readonly { pattern: RegExp; reason: string }[] = [
     reason: 'A change can meet a bridge that has just been removed. The node then repairs its networks at once.',
   },
   {
-    pattern: /^node: .*(the freeze ended after|too much to copy within|was given up)/,
+    pattern: /^node: .*(the freeze ended after|too much to copy within)/,
     reason: 'An emulated freeze may outlast the limit of default backups.',
   },
   {

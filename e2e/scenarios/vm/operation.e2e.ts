@@ -22,11 +22,15 @@ const BACKED_UP = COMPOSE.replace(
   stopped: { x-backup: { to: vault, method: stop, schedule: '@yearly' } }`,
 );
 
-/** Makes a repository on the server itself. The step of its build stores the limits that it has run under. */
+/** Makes a repository on the server itself. The step of its build waits until it is ended. */
 const MAKE_REPOSITORY = `git init -q -b main /srv/blog; cd /srv/blog
-printf '%s\\n' 'FROM busybox' 'RUN cd /sys/fs/cgroup; cat cpu.weight memory.max >/limits' >Dockerfile
+printf '%s\\n' 'FROM busybox' 'RUN sleep 987654 || :' >Dockerfile
 echo 'services: {app: {build: {context: ., network: none}, command: sleep 1d, init: true, network_mode: none}}' >compose.yaml
 git add .; git -c user.name=Ana -c user.email=ana@example.com commit -q -m 'Open the blog'`;
+
+/** Prints the limits of that step, and ends it. BuildKit runs it below the limited cgroup, which it cannot see. */
+const READ_BUILD_LIMITS = `until pid=$(pgrep -xf 'sleep 987654'); do sleep 2; done
+cd "/sys/fs/cgroup/$(cut -d/ -f2 /proc/$pid/cgroup)"; cat cpu.weight memory.max; kill $pid`;
 
 /** The cause in these warnings varies: a stopping engine refuses a request, resets its connection, or is gone. */
 const ENGINE_IS_AWAY = [
@@ -91,8 +95,12 @@ test('operation: on a real kernel, under systemd, a site is backed up and surviv
       await shop.swarm('image push busybox');
       const setup = await shop.swarm('stack follow blog root@127.0.0.1:/srv/blog --interval 1h');
       await machine.run('cat >>/root/.ssh/authorized_keys', `\n${/^ssh-ed25519 .*/m.exec(setup)?.[0]}\n`);
-      assert.match(await shop.swarm('stack follow blog --now'), /"Open the blog" by Ana is deployed as revision 1/);
-      assert.match(await shop.swarm('exec blog_app cat /limits'), /^1\n\d+\n$/);
+      const [result, limits] = await Promise.all([
+        shop.swarm('stack follow blog --now'),
+        machine.run(READ_BUILD_LIMITS),
+      ]);
+      assert.match(result, /"Open the blog" by Ana is deployed as revision 1/);
+      assert.match(limits, /^1\n\d+\n$/);
       await shop.swarm('stack rm --yes --purge blog');
       await journal.collect();
     },
