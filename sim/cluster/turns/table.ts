@@ -6,6 +6,7 @@ import { SwarmError } from '../../../lib/errors.js';
 import type { Commit } from '../../../manager/store/types.js';
 import { callAs, whole } from '../../../manager/testing/roles.js';
 import type { ClusterCall } from '../../../model/cluster-api.js';
+import { encodeConsent } from '../../../model/questions/consent.js';
 import { findLastRequestedRevision } from '../../../model/revision/stack-history.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import { Dice } from '../../dice.js';
@@ -86,7 +87,7 @@ export class Table {
       follows: findLastRequestedRevision(stackRevisions.byStack('shop'))?.request_id,
       services: specs.map((spec) => ({ spec })),
       remove_services: live.filter((name) => !specs.some((spec) => spec.name === name)),
-      accepted: { values: ['split-data'] },
+      ...encodeConsent({ accept: ['SPLIT_DATA'] }),
       ...more,
     });
   }
