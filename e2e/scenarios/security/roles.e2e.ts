@@ -131,7 +131,7 @@ test('roles: swarm and the docker command get what their certificates allow, on 
     await asAdmin(write('first', `{ driver_opts: { type: none, o: bind, device: ${folder} } }`));
     await lab.swarm('h1', ['stack', 'rm', 'blog']);
     const why = /mounts the volume blog_files, which has a driver or options/;
-    await ci.isRefused(`swarm stack deploy -c ${write('ci', '{}')} blog`, why);
+    await ci.isRefused(`swarm stack deploy --accept split-data -c ${write('ci', '{}')} blog`, why);
     assert.deepEqual(readdirSync(folder), ['first']);
 
     await asAdmin(write('second', '{}'));
