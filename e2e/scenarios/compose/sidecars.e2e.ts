@@ -85,7 +85,8 @@ test('sidecars: network_mode: service and volumes_from work as under Compose, on
     await cluster.swarm('node', 'update', '--availability', 'drain', '--move-volumes', '--wait', before);
     await works(4);
     assert.equal(hostOf('vpn'), before === 'h2' ? 'h3' : 'h2');
-    assert.match(await cluster.swarm('status'), /^No problems, but \d risks?\./);
+    // The lab lacks restic's image, which is a risk once the first default backup has been tried.
+    assert.match(await cluster.swarm('status'), /^(All is well|No problems)/);
   });
 
   await chapter('no host name leads into the ingress network, in its own stack or in another', async () => {
