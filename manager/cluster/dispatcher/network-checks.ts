@@ -9,6 +9,7 @@ import { generateId } from '../../../lib/id.js';
 import { canonicalizeAddress } from '../../../lib/ip.js';
 import { limits } from '../../../lib/limits.js';
 import type { Random } from '../../../lib/random.js';
+import { SingleFlight } from '../../../lib/single-flight.js';
 import { describeNetworkFact } from '../../../model/network/fact-text.js';
 import { createFact, computeNetworkFacts, getNetworkFactKey } from '../../../model/network/facts.js';
 import { listBrokenPaths } from '../../../model/network/paths.js';
@@ -20,6 +21,7 @@ import type { FindListenersResponse } from '../../../proto/gen/swarm/v1/FindList
 import type { ManagerMessageInput } from '../../../proto/gen/swarm/v1/ManagerMessage.js';
 import type { NetworkFact } from '../../../proto/gen/swarm/v1/NetworkFact.js';
 import type { NetworkReport } from '../../../proto/gen/swarm/v1/NetworkReport.js';
+import type { NodeListener } from '../../../proto/gen/swarm/v1/NodeListener.js';
 import type { NodeNetworks } from '../../../proto/gen/swarm/v1/NodeNetworks.js';
 import type { PortListener } from '../../../proto/gen/swarm/v1/PortListener.js';
 import type { VerifyNetworksResponse } from '../../../proto/gen/swarm/v1/VerifyNetworksResponse.js';
@@ -77,6 +79,9 @@ export class NetworkChecker {
   readonly paths: NetworkPathTester;
   readonly #options: NetworkCheckerOptions;
   readonly #pendingChecks = new Map<string, (response: CheckResponse | Error) => void>();
+  /** Each new published port costs a query of all nodes, so concurrent requests share one. */
+  readonly #listenerRounds = new SingleFlight(() => this.#queryAllListeners());
+  readonly #requestedPorts = new Set<string>();
 
   constructor(options: NetworkCheckerOptions) {
     this.#options = options;
@@ -106,17 +111,27 @@ export class NetworkChecker {
   }
   /** Returns the programs that listen on the ports of the nodes' hosts, without the containers of tasks. */
   async findListeners({ ports }: FindListenersRequest): Promise<FindListenersResponse> {
+    const wanted = new Set(ports);
+    for (const port of wanted) this.#requestedPorts.add(port);
+    return { listeners: (await this.#listenerRounds.request()).filter(({ port }) => wanted.has(port)) };
+  }
+
+  async #queryAllListeners(): Promise<NodeListener[]> {
     const { view } = this.#options;
+    const ports = [...this.#requestedPorts];
+    this.#requestedPorts.clear();
+    const isTaskPort = ({ id }: Node, port: string): boolean =>
+      [...view.tasks.byNode(id)].some(({ status }) =>
+        status.port_status.some(({ protocol, published_port }) => port === `${protocol}/${published_port}`),
+      );
     const listenersByNode = await Promise.all(
-      [...view.nodes.values()].map(async (node) => {
-        const taskPorts = [...view.tasks.byNode(node.id)].flatMap(({ status }) => status.port_status);
-        const isTaskPort = (port: string): boolean =>
-          taskPorts.some(({ protocol, published_port }) => port === `${protocol}/${published_port}`);
-        const listeners = (await this.#queryListeners(node, ports)).filter(({ port }) => !isTaskPort(port));
-        return listeners.map((listener) => ({ ...listener, hostname: getNodeName(node) }));
-      }),
+      [...view.nodes.values()].map(async (node) =>
+        (await this.#queryListeners(node, ports))
+          .filter(({ port }) => !isTaskPort(node, port))
+          .map((listener) => ({ ...listener, hostname: getNodeName(node) })),
+      ),
     );
-    return { listeners: listenersByNode.flat() };
+    return listenersByNode.flat();
   }
 
   async #verify(node: Node): Promise<NodeNetworks> {
@@ -161,7 +176,7 @@ export class NetworkChecker {
 
   /**
    * Returns the programs on the node's host that listen on the ports. Returns none if the node does not answer soon:
-   * the result only leads to a warning, which must not delay a change of a service.
+   * a silent node must not hold up a change of a service.
    */
   async #queryListeners({ id }: Node, ports: readonly string[]): Promise<readonly PortListener[]> {
     try {

@@ -289,6 +289,33 @@ test('networks: rewording a sentence changes the output of a check, but not its 
   await dispatcher.stop();
 });
 
+test('networks: requests for listeners that arrive during a query share the next one', async () => {
+  const { dispatcher, clock, join } = await cluster();
+  const agent = await join('n1');
+  const find = async (port: string) =>
+    (await dispatcher.checks.findListeners({ ports: [port] })).listeners.map((listener) => listener.port);
+  const listChecks = () => agent.got.flatMap(({ network_check }) => network_check ?? []);
+  const answer = async () => {
+    const { check_id, ports } = listChecks().at(-1)!;
+    const listeners = ports.map((port) => ({ port, program: 'nginx' }));
+    const report = { check_id, sequence: 0, err: '', notes: [], paths: [], coded_facts: [], listeners };
+    agent.session.receive({ network_report: report });
+    await clock.advance(0);
+  };
+  const first = find('tcp/1');
+  await clock.advance(0);
+  const later = [find('tcp/2'), find('tcp/3')];
+  await clock.advance(0);
+  await answer();
+  await answer();
+  assert.deepEqual(
+    listChecks().map(({ ports }) => ports),
+    [['tcp/1'], ['tcp/2', 'tcp/3']],
+  );
+  assert.deepEqual(await Promise.all([first, ...later]), [['tcp/1'], ['tcp/2'], ['tcp/3']]);
+  await dispatcher.stop();
+});
+
 test('networks: other nodes get an endpoint of the ingress network only once its task runs, and without names', async () => {
   const port = { protocol: 'tcp', target_port: 80, published_port: 80, publish_mode: 'ingress' } as const;
   const object = makeService({ id: 'shop', spec: { name: 'shop' }, endpoint: { ports: [port] } });
