@@ -19,7 +19,7 @@ export interface UpgradeCoverage {
   /** Undefined if the service has no stack, if that was removed, or if it has opted out. */
   policy: StackBackupPolicy | undefined;
   covered: ConvertibleData[];
-  /** Such as volumes with a driver, and the databases of other stacks. Not what a user has excluded. */
+  /** Such as volumes with a driver, and the databases of other stacks. Not what a user has excluded, or what is new. */
   uncovered: ConvertibleData[];
   /** Why default backups leave out covered data at present, such as a full disk. */
   obstacle: string | undefined;
@@ -48,6 +48,15 @@ export function computeUpgradeCoverage(
   // As after a first image that could not be pulled.
   const isEmpty = (data: ConvertibleData): boolean =>
     listRecords(data).length > 0 && listRecords(data).every(({ has_data, has_driver }) => !has_data && !has_driver);
+  // As the volume for the next major version of PostgreSQL.
+  const isNew = (data: ConvertibleData): boolean =>
+    data.mount.source !== '' &&
+    !isHostFolder(data.mount.directory) &&
+    isTracked(data) &&
+    listRecords(data).length === 0 &&
+    !view.services
+      .byName(data.owner.name)
+      ?.spec.task_template.container_spec.mounts.some(({ source }) => source === data.mount.source);
   const isCovered = (data: ConvertibleData): boolean =>
     policy !== undefined &&
     data.owner.labels[STACK_LABEL] === stack &&
@@ -61,7 +70,7 @@ export function computeUpgradeCoverage(
   ];
   const [obstacle] =
     isBuiltIn(policy) && covered.length > 0 ? records.flatMap((each) => each?.skip?.message ?? []) : [];
-  return { policy, covered, uncovered: data.filter((each) => !isCovered(each)), obstacle };
+  return { policy, covered, uncovered: data.filter((each) => !isCovered(each) && !isNew(each)), obstacle };
 }
 
 const isExcluded = ({ owner, mount }: ConvertibleData): boolean =>

@@ -142,6 +142,20 @@ test('upgrade without backup: data that the sets lack needs consent once', async
   assert.deepEqual(listCodes(world, withNfsVolumes(createSpec('3'), 'videos')), ['UPGRADE_WITHOUT_BACKUP']);
 });
 
+test('upgrade without backup: a new volume needs consent only at the upgrade after the one that adds it', async () => {
+  const createSpec = (version: string, source: string) => {
+    const spec = createAppSpec(version, { stack_backup: null, backup_opt_out: { stack: true } });
+    const { container_spec: container } = spec.task_template;
+    const container_spec = { ...container, mounts: container.mounts.map((mount) => ({ ...mount, source })) };
+    return makeServiceSpec({ ...spec, task_template: { ...spec.task_template, container_spec } });
+  };
+  const world = await UpgradeWorld.open([createSpec('1', APP)]);
+  assert.deepEqual(listCodes(world, createSpec('2', APP)), ['UPGRADE_WITHOUT_BACKUP']);
+  await world.deploy([createSpec('2', 'shop_next')], accept('EMPTY_DATA'));
+  assert.deepEqual(world.listRunning(), ['app:2']);
+  assert.deepEqual(listCodes(world, createSpec('3', 'shop_next')), ['UPGRADE_WITHOUT_BACKUP']);
+});
+
 test('upgrade without backup: nothing is said of a volume that the file excludes, or with --no-backup', async () => {
   const settings = { stack_backup: { target: 'vault', excluded: [APP] } };
   const world = await UpgradeWorld.open([createAppSpec('1', settings)]);

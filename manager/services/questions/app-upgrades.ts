@@ -66,6 +66,18 @@ function listUnbackedPlaces(view: StoreView, spec: ServiceSpec, neighbors: reado
   return [...new Set(uncovered.map(({ mount }) => `the ${formatDirectory(mount.named)}`))];
 }
 
+/** A volume that came with the last upgrade was empty then, so nobody was asked about it. */
+function listAcceptedPlaces(view: StoreView, spec: ServiceSpec): string[] {
+  const service = view.services.byName(spec.name);
+  const last = findSpecAtLastUpgrade(view, spec);
+  if (!service || !last) return [];
+  const revisions = view.serviceRevisions.byService(service.id);
+  const former = revisions.find(({ number }) => number === service.app_upgrade?.former_revision)?.spec ?? last;
+  const listPlaces = (each: ServiceSpec): string[] => listUnbackedPlaces(view, each, listNeighbors(view, each));
+  const formerPlaces = listPlaces(former);
+  return listPlaces(last).filter((each) => formerPlaces.includes(each));
+}
+
 /**
  * Data that no set can have needs consent once. An obstacle such as a full disk needs it each time, since it should
  * pass. Without its own `x-backup`, a stateless service is taken for an app whose releases are routine.
@@ -74,8 +86,7 @@ function askAboutUnbackedData(view: StoreView, spec: ServiceSpec, specs: readonl
   const neighbors = listNeighbors(view, spec, specs);
   const { policy, obstacle } = computeUpgradeCoverage(view, spec, neighbors);
   if ((!policy || isBuiltIn(policy)) && isStatelessClient(view, spec)) return [];
-  const last = findSpecAtLastUpgrade(view, spec);
-  const accepted = last ? listUnbackedPlaces(view, last, listNeighbors(view, last)) : [];
+  const accepted = listAcceptedPlaces(view, spec);
   const places = listUnbackedPlaces(view, spec, neighbors).filter((each) => !accepted.includes(each));
   if (places.length === 0 && obstacle === undefined) return [];
   const lack = policy
