@@ -68,7 +68,11 @@ test('a volume above the VOLUME of its image', async (t) => {
       await user.type(`swarm service update --force ${name}`);
       await user.deploy(stack(volume, WRONG), method, '--accept anonymous-data');
       assert.equal(await user.sql(name, `SELECT to_regclass('orders')`), '');
-      if (method === 'postgres') await user.statusWith(/backup of volume postgres_db has failed/);
+      if (method === 'postgres') {
+        // On a slow machine, the base backup of the new database has come before that deploy.
+        await user.refusal(`swarm volume backup ${name}`);
+        await user.statusWith(/backup of volume postgres_db has failed/);
+      }
       for (const flag of ['--test', '--yes'])
         assert.match(
           await user.refusal(`swarm volume restore ${flag} --at ${before} ${name}`),
