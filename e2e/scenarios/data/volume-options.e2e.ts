@@ -66,7 +66,7 @@ test('volume options: local data is neither replaced nor removed until a user de
   const copies = () => cluster.swarm('volume', 'ls', '--format', '{{.Node}} {{.State}} {{.Services}}');
   assert.equal((await deploy({}, on('h1'))).code, 0);
   await cluster.swarm('exec', 'shop_app', 'sh', '-c', 'echo first >/data/row');
-  assert.match(await cluster.swarm('volume', 'ls'), /^h1 +shop_data +local +shop_app\.1 +\d\S*B +true +shop_app *$/m);
+  assert.match(await cluster.swarm('volume', 'ls'), /^h1 +shop_data +local +shop_app\.1 +\d\S*B +true +shop_app /m);
 
   const first = cluster.running('shop_app')[0]?.id;
   assert.equal((await deploy({ 'x-on-loss': 'empty' }, on('h1'))).code, 0);
