@@ -220,8 +220,16 @@ const refounded: Story = async (db, cluster) => {
   assert.match(await cluster.swarm('volume', 'ls'), /^h1 +refounded_db .* stale/m);
 };
 
+/** Replicas share a volume unless the file asks for copies, and a second one would then wait for the same node. */
+const COPIED = { ...BACKED_UP, 'x-shared': false };
+
 const STORIES: [string, string, Story, Changes?][] = [
-  ['scaled', 'a second replica while its node is down does not take the place of its data', scaled],
+  [
+    'scaled',
+    'a second replica while its node is down does not take the place of its data',
+    scaled,
+    { settings: COPIED },
+  ],
   ['looked', 'a look into a volume that was removed does not let it start empty', lookedInto],
   ['emptied', 'empty backups are reported, and cost no good one', emptied],
   ['damaged', 'restores are tested by themselves, and a failed test is reported', damaged, { settings: TESTED }],
