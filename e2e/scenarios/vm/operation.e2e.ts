@@ -24,12 +24,12 @@ const BACKED_UP = COMPOSE.replace(
 
 /** Makes a repository on the server itself. The step of its build waits until it is ended. */
 const MAKE_REPOSITORY = `git init -q -b main /srv/blog; cd /srv/blog
-printf '%s\\n' 'FROM busybox' 'RUN sleep 987654 || :' >Dockerfile
+printf '%s\\n' 'FROM busybox' 'RUN trap "exit 0" TERM; while :; do sleep 2; done' >Dockerfile
 echo 'services: {app: {build: {context: ., network: none}, command: sleep 1d, init: true, network_mode: none}}' >compose.yaml
 git add .; git -c user.name=Ana -c user.email=ana@example.com commit -q -m 'Open the blog'`;
 
 /** Prints the limits of that step, and ends it. BuildKit runs it below the limited cgroup, which it cannot see. */
-const READ_BUILD_LIMITS = `until pid=$(pgrep -xf 'sleep 987654'); do sleep 2; done
+const READ_BUILD_LIMITS = `until pid=$(pgrep -of '^/bin/sh -c trap'); do sleep 2; done
 cd "/sys/fs/cgroup/$(cut -d/ -f2 /proc/$pid/cgroup)"; cat cpu.weight memory.max; kill $pid`;
 
 /** The cause in these warnings varies: a stopping engine refuses a request, resets its connection, or is gone. */
