@@ -1,10 +1,13 @@
 /** Decides which of the data that an app upgrade may convert would be in the backup set before it. Pure. */
 import {
+  getServiceImage,
   holdsConvertibleData,
+  isSameImage,
   listConvertibleData,
   type ConvertibleData,
 } from '../../../model/app-upgrade/definition.js';
-import { isHostFolder } from '../../../model/directories/directory.js';
+import { findStoredImages } from '../../../model/dataset/images.js';
+import { areOverlapping, isHostFolder } from '../../../model/directories/directory.js';
 import { isWithin } from '../../../model/host-paths/binds.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { findWrittenBackupPolicy, isExcludedTarget, resolveStackBackup } from '../../../model/stack/backup.js';
@@ -19,7 +22,7 @@ export interface UpgradeCoverage {
   /** Undefined if the service has no stack, if that was removed, or if it has opted out. */
   policy: StackBackupPolicy | undefined;
   covered: ConvertibleData[];
-  /** Such as volumes with a driver, and the databases of other stacks. Not what a user has excluded, or what is new. */
+  /** Such as volumes with a driver, and the databases of other stacks. Not what is excluded, or needs no conversion. */
   uncovered: ConvertibleData[];
   /** Why default backups leave out covered data at present, such as a full disk. */
   obstacle: string | undefined;
@@ -57,6 +60,11 @@ export function computeUpgradeCoverage(
     !view.services
       .byName(data.owner.name)
       ?.spec.task_template.container_spec.mounts.some(({ source }) => source === data.mount.source);
+  // As on the way back from that version. The image has been the last one on that data.
+  const isReturnedTo = ({ mount }: ConvertibleData): boolean =>
+    (findStoredImages(view, spec.name)?.left_directories ?? []).some(
+      (left) => areOverlapping(left, mount.directory) && isSameImage(left.image, getServiceImage(spec)),
+    );
   const isCovered = (data: ConvertibleData): boolean =>
     policy !== undefined &&
     data.owner.labels[STACK_LABEL] === stack &&
@@ -70,7 +78,8 @@ export function computeUpgradeCoverage(
   ];
   const [obstacle] =
     isBuiltIn(policy) && covered.length > 0 ? records.flatMap((each) => each?.skip?.message ?? []) : [];
-  return { policy, covered, uncovered: data.filter((each) => !isCovered(each) && !isNew(each)), obstacle };
+  const uncovered = data.filter((each) => !isCovered(each) && !isNew(each) && !isReturnedTo(each));
+  return { policy, covered, uncovered, obstacle };
 }
 
 const isExcluded = ({ owner, mount }: ConvertibleData): boolean =>

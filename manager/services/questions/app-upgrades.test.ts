@@ -154,6 +154,8 @@ test('upgrade without backup: a new volume needs consent only at the upgrade aft
   await world.deploy([createSpec('2', 'shop_next')], accept('EMPTY_DATA'));
   assert.deepEqual(world.listRunning(), ['app:2']);
   assert.deepEqual(listCodes(world, createSpec('3', 'shop_next')), ['UPGRADE_WITHOUT_BACKUP']);
+  assert.deepEqual(listCodes(world, createSpec('1', APP)), [], 'the way back converts nothing');
+  assert.deepEqual(listCodes(world, createSpec('3', APP)), ['UPGRADE_WITHOUT_BACKUP']);
 });
 
 test('upgrade without backup: nothing is said of a volume that the file excludes, or with --no-backup', async () => {
