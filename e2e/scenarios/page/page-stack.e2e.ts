@@ -168,9 +168,12 @@ async function tour(stage: Stage, laptop: Laptop): Promise<void> {
       await tab.open('/deploy?stack=old');
       await tab.sees('The files of stack old are not stored');
       await tab.check();
+      const loose = ['--name=loose', '--no-resolve-image', '--init', '--mount=type=volume,src=loose,dst=/d'];
+      await cluster.swarm('service', 'create', '-d', ...loose, 'busybox', 'sh', '-c', 'echo x >/d/f; exec sleep 1d');
       await tab.open('/');
-      await tab.sees(/without a backup|default backups leave out/i, page.getByRole('region', { name: 'Risks' }));
+      await tab.sees(/only stacks are backed up by default/, page.getByRole('region', { name: 'Risks' }));
       await tab.check();
+      await cluster.swarm('service', 'rm', 'loose');
       await cluster.swarm('stack', 'rm', 'sent', 'bound', 'old');
       await tab.open('/stacks/blog');
     },
