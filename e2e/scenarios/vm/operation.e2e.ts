@@ -22,15 +22,15 @@ const BACKED_UP = COMPOSE.replace(
   stopped: { x-backup: { to: vault, method: stop, schedule: '@yearly' } }`,
 );
 
-/** Makes a repository on the server itself. The step of its build waits until it is ended. */
+/** Makes a repository on the server itself. The step of its build waits for a file. */
 const MAKE_REPOSITORY = `git init -q -b main /srv/blog; cd /srv/blog
-printf '%s\\n' 'FROM busybox' 'RUN trap "exit 0" TERM; while :; do sleep 2; done' >Dockerfile
+printf '%s\\n' 'FROM busybox' 'RUN until test -e /go-on; do sleep 2; done' >Dockerfile
 echo 'services: {app: {build: {context: ., network: none}, command: sleep 1d, init: true, network_mode: none}}' >compose.yaml
 git add .; git -c user.name=Ana -c user.email=ana@example.com commit -q -m 'Open the blog'`;
 
-/** Prints the limits of that step, and ends it. BuildKit runs it below the limited cgroup, which it cannot see. */
-const READ_BUILD_LIMITS = `until pid=$(pgrep -of '^/bin/sh -c trap'); do sleep 2; done
-cd "/sys/fs/cgroup/$(cut -d/ -f2 /proc/$pid/cgroup)"; cat cpu.weight memory.max; kill $pid`;
+/** Prints the limits of that step, and lets it end. BuildKit runs it below a cgroup that it cannot see. */
+const READ_BUILD_LIMITS = `until pid=$(pgrep -of '^/bin/sh -c until test -e /go-on'); do sleep 2; done
+cd "/sys/fs/cgroup/$(cut -d/ -f2 /proc/$pid/cgroup)"; cat cpu.weight memory.max; touch /proc/$pid/root/go-on`;
 
 /** The cause in these warnings varies: a stopping engine refuses a request, resets its connection, or is gone. */
 const ENGINE_IS_AWAY = [
