@@ -12,6 +12,7 @@ import type { ReadyCheck } from '../../proto/types.js';
 import type { TaskFileStore } from '../dependencies/folder.js';
 import type { Engine } from '../engine/engine.js';
 import type { FreezeService } from '../freeze/service.js';
+import type { MemoryGate } from '../memory-gate.js';
 import type { TaskProjectMounts } from '../project/project-mounts.js';
 import type { ImagePuller } from '../task/images.js';
 import type { StagingVolumeManager } from '../volumes/staging.js';
@@ -55,6 +56,7 @@ export interface BackupServiceOptions extends TaskRuntime {
   /** Keeps the private copies of the method `freeze`. */
   freezes: FreezeService;
   linkToHolder: LinkToHolder;
+  memoryGate: MemoryGate;
   /** For the sockets through which restic reaches held repositories. */
   socketsFolder: string;
   /** Provides the files that were uploaded with a stack, for the containers that mount them. */

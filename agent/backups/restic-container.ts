@@ -11,7 +11,6 @@ import { pack } from 'tar-stream';
 import { must } from '../../lib/assert.js';
 import { hasCode, swarmError } from '../../lib/errors.js';
 import { generateBase36, generateId } from '../../lib/id.js';
-import { limits } from '../../lib/limits.js';
 import type { ResticRepository } from '../../model/volume/calls/backup.js';
 import type { HeldLocation, RepositoryGrant } from '../../model/volume/calls/holder.js';
 import type { BackupTargetSpec } from '../../proto/types.js';
@@ -25,6 +24,7 @@ import {
 import type { BackupDeps } from './deps.js';
 import { HolderClient } from './held/link.js';
 import { RepositorySocket } from './held/socket.js';
+import { computeResticMemory } from './memory.js';
 import { isSupportedResticVersion } from './output.js';
 import type { ResticSnapshot } from './snapshots.js';
 import { ToolContainer, type ToolContainerSettings } from './tool-container.js';
@@ -113,13 +113,18 @@ export class ResticContainer extends ToolContainer {
 
   async #open(options: ResticContainerOptions): Promise<void> {
     const { containerRoot, memoryBytes } = await this.deps.engine.info();
-    if (this.held)
-      this.memoryBytes = Math.min(this.memoryBytes, Math.floor(limits.held_restic_memory_share * memoryBytes));
+    const memory = computeResticMemory(
+      { totalBytes: memoryBytes, availableBytes: this.deps.memoryGate.readAvailableBytes() },
+      { isHeld: this.held !== undefined },
+    );
+    this.memoryBytes = memory.limitBytes;
     await this.#socket?.listen(containerRoot);
-    await this.create(this.#buildSettings(options, containerRoot.uid !== 0)).catch((cause: unknown) => {
-      if (this.held || !hasCode(cause, 'BIND_SOURCE_MISSING')) throw cause;
-      throw swarmError('TARGET_FOLDER_MISSING', { address: this.access.address.text }, { cause });
-    });
+    await this.create(this.#buildSettings(options, containerRoot.uid !== 0, memory.heapBytes)).catch(
+      (cause: unknown) => {
+        if (this.held || !hasCode(cause, 'BIND_SOURCE_MISSING')) throw cause;
+        throw swarmError('TARGET_FOLDER_MISSING', { address: this.access.address.text }, { cause });
+      },
+    );
     await options.onCreated?.();
     await this.start();
     await this.#socket?.unlink();
@@ -140,6 +145,7 @@ export class ResticContainer extends ToolContainer {
   #buildSettings(
     { mounts = [], hostname = this.name }: ResticContainerOptions,
     remapsUsers: boolean,
+    heapBytes: number,
   ): ToolContainerSettings {
     const { access, layout } = this;
     // In the host's network, restic can reach everything that the node can. An engine that remaps users does not allow
@@ -150,7 +156,7 @@ export class ResticContainer extends ToolContainer {
       Env: [
         `RESTIC_CACHE_DIR=${layout.cache}`,
         'RESTIC_PROGRESS_FPS=1',
-        `GOMEMLIMIT=${Math.floor(0.75 * this.memoryBytes)}`,
+        `GOMEMLIMIT=${heapBytes}`,
         'TZ=UTC',
         ...access.env,
       ],

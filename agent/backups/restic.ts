@@ -1,6 +1,7 @@
 /** Runs restic commands on one repository. Each command ends in bounded time if the backup target fails or hangs. */
 import { readLines } from '../../engine/streams/lines.js';
 import { throttleBulk } from '../../lib/bulk-throttle.js';
+import type { Cancel } from '../../lib/clock.js';
 import { hasCode, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { formatMillis } from '../../lib/units.js';
@@ -21,6 +22,8 @@ import { StallWatchdog } from './watchdog.js';
 export interface ResticRunOptions {
   input?: ByteSource;
   onProgress?: (progress: CallProgress) => void;
+  /** Whether the command may wait for memory without a limit. `check` and `prune` always may. */
+  isDeferrable?: boolean;
   /** Whether this failure is returned in the result instead of being thrown. */
   isAcceptable?: (failure: Error, errors: ResticErrorCollector) => boolean;
 }
@@ -152,6 +155,7 @@ class ResticCommand {
   readonly #container: ResticContainer;
   readonly #exec: ExecRequest;
   readonly #signal: AbortSignal;
+  readonly #isDeferrable: boolean;
 
   constructor(
     { container, folder, address }: Restic,
@@ -169,6 +173,7 @@ class ResticCommand {
     const giveUp = new AbortController();
     this.#container = container;
     this.#signal = AbortSignal.any([signal, giveUp.signal]);
+    this.#isDeferrable = options.isDeferrable ?? (name === 'check' || name === 'prune');
     this.errors = new ResticErrorCollector(name, address, container.grant?.holderName);
     this.watchdog = new StallWatchdog({
       clock,
@@ -201,9 +206,15 @@ class ResticCommand {
   }
 
   async *output(): AsyncGenerator<Buffer> {
+    const { deps } = this.#container;
+    let leaveGate: Cancel | undefined;
     try {
-      yield* streamExec(this.#container.deps, this.#exec, this.#signal);
+      const resume = this.watchdog.pause();
+      leaveGate = await deps.memoryGate.enter({ isDeferrable: this.#isDeferrable, signal: this.#signal });
+      resume();
+      yield* streamExec(deps, this.#exec, this.#signal);
     } finally {
+      leaveGate?.();
       this.watchdog.stop();
     }
   }

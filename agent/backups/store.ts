@@ -204,7 +204,9 @@ async function runResticBackup(
     SNAPSHOT_PATHS.files,
     ...(seedBytes > 0 ? [SEED_PATH] : []),
   ];
-  const run = () => restic.run([...args, ...pathArgs], { onProgress, isAcceptable });
+  // No task waits for the upload of a private copy.
+  const isDeferrable = Boolean(source.frozenCopy);
+  const run = () => restic.run([...args, ...pathArgs], { onProgress, isAcceptable, isDeferrable });
   return (await withLockRecovery(restic, SHARED_LOCK, run)).summary;
 }
 

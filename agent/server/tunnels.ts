@@ -21,6 +21,7 @@ import { FreezeService } from '../freeze/service.js';
 import { findHolderFolder } from '../holder/folder.js';
 import { RemovalCleaner } from '../holder/removal.js';
 import { HolderService } from '../holder/service.js';
+import { MemoryGate } from '../memory-gate.js';
 import type { FetchFileset } from '../project/fileset-cache.js';
 import { ProjectMountManager } from '../project/project-mounts.js';
 import { SeededVolumeManager } from '../project/seeded-volumes.js';
@@ -154,7 +155,8 @@ export class NodeTunnels {
       projectMounts: this.projectMounts,
       linkToHolder,
     };
-    this.#backups = new BackupService({ ...options, ...options.host, ...dependencies });
+    const memoryGate = new MemoryGate(options.clock);
+    this.#backups = new BackupService({ ...options, ...options.host, ...dependencies, memoryGate });
     const builtImages = new BuiltImageCleaner(this.#engine.client, options);
     /** The calls with which managers list and remove this node's volumes. */
     const volumeInventoryCalls = createSurveyHandlers(volumeGuard, options.clock, (volume) =>
@@ -162,7 +164,7 @@ export class NodeTunnels {
     );
     const handlers: Partial<NodeCallHandlers> = {
       ...builtImages.calls,
-      ...createBuildHandlers(this.#engine.client, log),
+      ...createBuildHandlers(this.#engine.client, { ...options, memoryGate }),
       ...volumeInventoryCalls,
       'volume-remove': async (request, context) => {
         const result = await volumeInventoryCalls['volume-remove'](request, context);

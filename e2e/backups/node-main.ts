@@ -6,6 +6,7 @@ import { DockerEngine } from '../../agent/engine/docker.js';
 import { FreezeService } from '../../agent/freeze/service.js';
 import { findHolderFolder } from '../../agent/holder/folder.js';
 import { HolderService } from '../../agent/holder/service.js';
+import { MemoryGate } from '../../agent/memory-gate.js';
 import { NodeCallServer } from '../../agent/server/calls.js';
 import { StagingVolumeManager } from '../../agent/volumes/staging.js';
 import { VolumeGuard } from '../../agent/volumes/volume-guard.js';
@@ -42,6 +43,7 @@ const backups = new BackupService({
   engine,
   puller: engine,
   projectMounts: undefined,
+  memoryGate: new MemoryGate(clock),
   linkToHolder: ({ id }, stream) => holder.serve(id, stream),
   socketsFolder: '/run/swarm/run-restic',
   taskFiles: new TaskFolder({ path: '/run/swarm/tasks' }),

@@ -19,6 +19,13 @@ export const hostLimits = {
    * this many, since a start also waits for the disk.
    */
   task_starts_concurrent_min: 2,
+  /**
+   * The available memory that each helper program, such as restic or a build, needs before another one starts beside it.
+   * So a host with 1 GB runs one at a time.
+   */
+  helper_memory_bytes: 256 * 1024 ** 2,
+  /** A helper for which somebody waits starts after this time, even if memory is short. */
+  helper_wait_ms: 10_000,
   /** Milliseconds for which creating or starting a container counts as occupying a core. */
   task_start_busy_ms: 3_000,
   /** The most volumes with a driver or options that the status of one task may list. */

@@ -2,8 +2,11 @@
 export const resticLimits = {
   /** restic keeps a repository's index in memory. */
   restic_memory_bytes: 2 * 1024 ** 3,
-  /** For the built-in target, which nobody has asked for, it also gets at most this share of its host's memory. */
+  /** It also gets at most this share of its host's memory, and less for the built-in target, which nobody has asked for. */
+  restic_memory_share: 0.75,
   held_restic_memory_share: 0.5,
+  /** Below this, Go would collect garbage all the time, and free nothing. */
+  restic_heap_bytes_min: 128 * 1024 ** 2,
   /** restic has this long to remove its lock when it is stopped. */
   restic_stop_ms: 10_000,
   /**
