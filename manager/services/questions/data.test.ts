@@ -113,6 +113,8 @@ test('a removed stack that returns under another name asks, but not a preview or
   assert.equal(await ask(shop, { store_db: inStack('store', 'shop_data') }, { stack: 'store' }), '', 'as advised');
   assert.equal(await deploy(await startWithRemovedStack('blog', ['wordpress']), 'wiki'), '');
   assert.equal(await deploy(await startWithRemovedStack('pr-7'), 'pr-12'), '');
+  await shop.deploy('shop_web', running({ image: 'app:1' }, { labels: { [STACK_LABEL]: 'shop' } }));
+  assert.equal(await deploy(shop, 'store'), '', 'that stack runs, and has only lost a service');
   const besideProduction = await startWithRemovedStack('new-basket');
   await besideProduction.deploy('shop_db', inStack('shop'));
   await addRevision(besideProduction, 'shop');

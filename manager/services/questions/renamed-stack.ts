@@ -7,6 +7,7 @@ import { stripStackPrefix } from '../../../model/labels.js';
 import { getNodeName } from '../../../model/node/name.js';
 import { createQuestion } from '../../../model/questions/question.js';
 import { listLocalVolumes } from '../../../model/service/local-volumes.js';
+import { shouldHaveNoTasks } from '../../../model/service/stopped.js';
 import { isServiceBoundTo } from '../../../model/volume/copies.js';
 import { computeMountPurpose } from '../../../model/volume/purpose.js';
 import { hasLocalData, mayHaveBeenFilled } from '../../../model/warnings/volume-context.js';
@@ -70,7 +71,8 @@ function findFormerVolume(
     .filter(({ formerStack }) => isSameProject(view, formerStack, stack, keys));
   // Previews and staging are further copies of a project, which are meant to start empty.
   const isFurtherCopy = namesakes.some(
-    ({ volume, formerStack }) => volume.in_use || withoutNumber(formerStack) === withoutNumber(stack),
+    ({ volume, formerStack }) =>
+      volume.in_use || isRunning(view, formerStack) || withoutNumber(formerStack) === withoutNumber(stack),
   );
   if (isFurtherCopy) return undefined;
   return namesakes
@@ -84,5 +86,8 @@ function isSameProject(view: StoreView, formerStack: string, stack: string, keys
   if (!last) return stack.includes(formerStack) || formerStack.includes(stack);
   return last.services.every(({ name }) => keys.includes(stripStackPrefix(formerStack, name)));
 }
+
+const isRunning = (view: StoreView, stack: string): boolean =>
+  [...view.services.byStack(stack)].some((service) => !shouldHaveNoTasks(service));
 
 const withoutNumber = (stack: string): string => stack.replaceAll(/\d+/g, '0');
