@@ -119,6 +119,32 @@ test('a constraint that names a lost host is refused, or dropped on request', ()
   );
 });
 
+test('a refusal names the node that meets a constraint, if that takes no tasks', () => {
+  const { view, plan } = clusterOf('h1');
+  view.nodes.put(makeNode({ id: 'h2', status: { state: 'down' }, description: { hostname: 'h2' } }));
+  const services = [service('a', {}, { task_template: { placement: { constraints: ['node.hostname==h2'] } } })];
+  assert.throws(() => plan({ services }), /h2 is such a node, but takes no tasks now/);
+});
+
+test('a plan does not miss a volume in memory, and names a volume with o: bind by its folder', () => {
+  const withOptions = (source: string, options: Record<string, string>) => ({
+    type: 'volume' as const,
+    source,
+    target: `/${source}`,
+    volume_options: { driver_config: { name: 'local', options } },
+  });
+  const mounts = [
+    withOptions('cache', { type: 'tmpfs', device: 'tmpfs' }),
+    withOptions('db', { type: 'none', o: 'bind', device: '/srv/db' }),
+    ...mounting('files').mounts,
+  ];
+  const { warnings } = clusterOf('h1').plan({ services: [service('a', { mounts })] });
+  assert.deepEqual(
+    warnings.map((warning) => warning.split('. ')[0]),
+    ['the volume files is not in the set', '/srv/db belongs to a host, and is not in the set'],
+  );
+});
+
 test('a secret that has changed comes back as a new version, once', () => {
   const secret = (id: string, text: string) =>
     makeSecret({ id, spec: { name: 'shop_key', labels, data: Buffer.from(text) } });

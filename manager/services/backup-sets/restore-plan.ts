@@ -6,6 +6,7 @@
  */
 import { swarmError } from '../../../lib/errors.js';
 import { formatDockerBytes } from '../../../lib/human.js';
+import { classifyStorage } from '../../../model/directories/storage.js';
 import { listHostBinds, isUserPath } from '../../../model/host-paths/binds.js';
 import { getImageUploadCommand } from '../../../model/image/built.js';
 import { COPY_LABEL, STACK_LABEL } from '../../../model/labels.js';
@@ -197,11 +198,16 @@ function checkCopyReplacesNoOriginal(view: StoreView, stack: string, { set, serv
  * Returns the service's volumes that the backup set does not restore, and that cannot be filled again from the files
  * that a deploy has uploaded either.
  */
-const listMissingVolumes = (spec: ServiceSpec, { volumes }: SetManifest): string[] =>
-  listMountedVolumeNames(spec).filter(
-    (name) =>
-      !volumes.some((volume) => volume.name === name) && !isReproducibleVolume(buildFirstSlotTask(spec), spec, name),
+function listMissingVolumes(spec: ServiceSpec, { volumes }: SetManifest): string[] {
+  // A set has a volume with `o: bind` as its folder, and one in memory has no data to restore.
+  const withoutOwnData = spec.task_template.container_spec.mounts
+    .filter((mount) => ['folder', 'memory'].includes(classifyStorage(mount).kind))
+    .map(({ source }) => source);
+  const accountedFor = new Set([...withoutOwnData, ...volumes.map(({ name }) => name)]);
+  return listMountedVolumeNames(spec).filter(
+    (name) => !accountedFor.has(name) && !isReproducibleVolume(buildFirstSlotTask(spec), spec, name),
   );
+}
 
 /**
  * Returns `run_skipped` for the restored service, which keeps a job from running again. A job that had already run is
@@ -247,10 +253,11 @@ function ensureSchedulable(
   if (mode.global ?? shouldHaveNoTasks(service)) return service;
   if (unmet === '')
     throw createRestoreError(stack, `no active node has a platform for which the image of ${name} was built`);
-  throw createRestoreError(
-    stack,
-    `${name} needs a node with ${unmet}. Add such a node, or ${adviseOnConstraint(options)}`,
-  );
+  const unavailable = [...view.nodes.values()].find((node) => fitsPlacement(node, service));
+  const cure = unavailable
+    ? `${formatNodeName(view, unavailable.id)} is such a node, but takes no tasks now. Bring it back`
+    : 'Add such a node';
+  throw createRestoreError(stack, `${name} needs a node with ${unmet}. ${cure}, or ${adviseOnConstraint(options)}`);
 }
 
 /** Only `stack restore` has the flag. A rehearsal begins with the present version, and so with its constraints. */
