@@ -6,6 +6,7 @@ import type { AppUpgradePreview } from '../../proto/gen/swarm/v1/AppUpgradePrevi
 import type { BackupPreview } from '../../proto/gen/swarm/v1/BackupPreview.js';
 import { isBuiltIn } from '../volume/built-in.js';
 import { withoutDigest } from '../image/reference.js';
+import { formatMissingVolume } from '../stack/partial-set.js';
 import type { UpgradeSet } from './sets.js';
 
 export const EXEMPTION_ADVICE = 'If an image never converts data, give its service "deploy.x-converts-data: false"';
@@ -56,7 +57,7 @@ export const formatUpgradeRestore = (stack: string, set: { id: string; is_partia
 export function adviseOnUpgradeSet(stack: string, set: UpgradeSet): string {
   const advice = `To bring back the images and the data from before the upgrade, use ${formatUpgradeRestore(stack, set)}`;
   if (!set.is_partial) return advice;
-  const names = set.missing?.map(({ id }) => id) ?? [];
+  const names = set.missing?.map(formatMissingVolume) ?? [];
   const lacking = names.length === 0 ? 'volumes' : `the volume${names.length > 1 ? 's' : ''} ${formatShortList(names)}`;
   return `${advice}. The set lacks ${lacking}, and --allow-partial takes earlier backups instead, where there are any`;
 }

@@ -141,7 +141,7 @@ export function listUncoveredData(view: CoverageView, stack: string): MissingVol
     const obstacle = explainUncovered(view, each, covered);
     if (obstacle === undefined || !isWrittenMount(view, each)) return [];
     const id = findMountedFolder(each.mount) ?? each.mount.source;
-    return { id, reason: `${id} of ${each.spec.name} ${obstacle}`, backup_time: '', is_skipped: false };
+    return { id, reason: `${id} of ${each.spec.name} ${obstacle}`, backup_time: '', is_skipped: false, label: '' };
   });
   return [...new Map(found.map((each) => [each.id, each])).values()].sort((a, b) => (a.id < b.id ? -1 : 1));
 }

@@ -18,7 +18,10 @@ export const isPartialSet = (set: SetContents): boolean => listGaps(set).length 
 
 export const listMissingNames = (set: SetContents): string[] => listGaps(set).map(({ id }) => id);
 
-export const formatMissingVolumes = (set: SetContents): string => formatShortList(listMissingNames(set));
+export const formatMissingVolume = ({ id, label }: BackupSet['missing_volumes'][number]): string => label || id;
+
+export const formatMissingVolumes = (set: SetContents): string =>
+  formatShortList(listGaps(set).map(formatMissingVolume));
 
 /** Returns one sentence for each volume, which names it, and may quote the output of its dump. */
 export const explainMissingVolumes = (set: SetContents): string[] => listGaps(set).map(({ reason }) => reason);
@@ -30,10 +33,10 @@ export const formatPartialSetAdvice = (stack: string): string =>
 export const describeMissingVolumes = ({ id, missing_volumes, uncovered }: BackupSet): string[] => [
   ...uncovered.map((data) => `the backup set ${id} lacks ${data.id}, which stays as it is, or starts empty`),
   ...missing_volumes.map(
-    ({ id: volume, backup_time: time }) =>
-      `the backup set ${id} lacks the volume ${volume}, ` +
-      (time === ''
+    (volume) =>
+      `the backup set ${id} lacks the volume ${formatMissingVolume(volume)}, ` +
+      (volume.backup_time === ''
         ? 'which has no earlier backup either. It stays as it is, or starts empty'
-        : `which gets its backup of ${truncateToSecond(time)} instead`),
+        : `which gets its backup of ${truncateToSecond(volume.backup_time)} instead`),
   ),
 ];

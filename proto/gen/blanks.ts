@@ -399,7 +399,7 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "StackOperation": () => ({ warnings: [], volumes: [], services: [], kept_sets: [], id: "", kind: "backup", state: "running", phase: "preparing", requested_at: "", ended_at: "", automatic: false, author: "", message: "", progress: null, paused: 0, accept: false, suspect: false, set: null, allow_egress: false, cancelled: false, drop_constraints: false, variables: null, precedes_upgrade: false, rehearsal: null, data_only: null }),
   "DataSelection": () => ({ volumes: [] }),
   "BackupSet": () => ({ ancestors: [], missing_volumes: [], base_sets: [], uncovered: [], volume_repositories: [], set_repositories: [], fork_times: {}, id: "", stack: "", target: "", cluster_id: "", snapshot: "", time: "", revision: 0, release: "", bytes: 0, suspect: false, is_unreachable: false }),
-  "MissingVolume": () => ({ id: "", reason: "", backup_time: "", is_skipped: false }),
+  "MissingVolume": () => ({ id: "", reason: "", backup_time: "", is_skipped: false, label: "" }),
   "SetManifest": () => ({ services: [], networks: [], secrets: [], configs: [], volumes: [], images: [], feature_level: 0, set: null, variables: null }),
   "SetVolume": () => ({ services: [], id: "", name: "", policy: null, node: "", backup: null, bytes: 0, anonymous: null, host_folder: null }),
   "SetImage": () => ({ name: "", config: "" }),

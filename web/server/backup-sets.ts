@@ -16,7 +16,7 @@ import {
   findStackBackupPolicy,
   resolveStackBackup,
 } from '../../model/stack/backup.js';
-import { listMissingNames, isPartialSet } from '../../model/stack/partial-set.js';
+import { formatMissingVolume, listMissingNames, isPartialSet } from '../../model/stack/partial-set.js';
 import { formatRetention } from '../../model/volume/policy.js';
 import { computeStackDailyUpload } from '../../model/volume/uploads.js';
 import type { Cluster, Service, StackBackup, StackOperation, Volume } from '../../proto/types.js';
@@ -122,7 +122,7 @@ function toProtectedStack(
         : { id: status.last_snapshot, time: status.last_good_at, bytes: status.last_bytes },
     dailyUpload: computeStackDailyUpload(id, volumes) ?? null,
     suspectAt: status.suspect?.began_at ?? '',
-    partial: partial && { time: partial.time, missing: partial.missing_volumes.map((volume) => volume.id) },
+    partial: partial && { time: partial.time, missing: partial.missing_volumes.map(formatMissingVolume) },
     testedAt: status.tested_at,
     hasFailedTest: status.test_failure !== '',
     problemCount: listStackBackupProblems(record, services, now, cluster).length,

@@ -99,6 +99,7 @@ const parseUncoveredTag = (tag = ''): BackupSet['uncovered'] =>
       reason: '',
       backup_time: '',
       is_skipped: false,
+      label: '',
     }));
 
 const parseForkTimes = (tag: string): BackupSet['fork_times'] =>
@@ -134,7 +135,7 @@ export async function listBackupSetsInRepository(
       missing_volumes: missing
         .split('+')
         .filter(Boolean)
-        .map((id) => ({ id, reason: '', backup_time: '', is_skipped: false })),
+        .map((id) => ({ id, reason: '', backup_time: '', is_skipped: false, label: '' })),
       uncovered: parseUncoveredTag(tags['uncovered']),
       base_sets: (tags['bases'] ?? '').split('+').filter(Boolean),
       is_unreachable: false,

@@ -79,7 +79,7 @@ export function planBackupSetVolumes(
   });
   const sound = volumes.filter((volume) => !refusals.some((refusal) => refusal.volume === volume));
   if (refusals[0] && sound.length === 0) throw refusals[0].error;
-  return { sound, missing: refusals.map(({ volume, error }) => toMissingVolume(volume.id, error.message)) };
+  return { sound, missing: refusals.map(({ volume, error }) => toMissingVolume(volume, error.message)) };
 }
 
 /** Returns why the volume cannot be part of a set now, if it cannot. */

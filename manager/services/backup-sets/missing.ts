@@ -15,14 +15,16 @@ import type { BackupChoice, BackupSet, SetVolume, Volume } from '../../../proto/
 import { findBlockingSplit } from '../../data/backups/backup-plan.js';
 import { findAnyTarget } from '../../data/backups/built-in/target.js';
 import { getOwnRepository, isNewRepository } from '../../data/backups/repository.js';
+import { findRecordLabel } from '../../../model/volume/host-folder.js';
 import type { StoreView } from '../../store/types.js';
 
 /** Whether a set need not wait for the volume, since only its host's return or a user can make it sound. */
 export const isVolumeInDoubt = (view: StoreView, volume: Volume): boolean =>
   isTrueCopyLost(volume, view) || findBlockingSplit(view, volume) !== undefined;
 
-export const toMissingVolume = (id: string, reason: string): MissingVolume => ({
-  id,
+export const toMissingVolume = (volume: Volume | SetVolume, reason: string): MissingVolume => ({
+  id: volume.id,
+  label: findRecordLabel(volume) ?? '',
   reason: truncateToBytes(reason, limits.set_missing_reason_bytes_max),
   backup_time: '',
   is_skipped: false,

@@ -45,7 +45,7 @@ export function collectVolumeResults(
   const missing = [
     ...operation.set.missing_volumes,
     ...ended.flatMap(({ volume, result }) =>
-      result.state === 'succeeded' ? [] : toMissingVolume(volume.id, result.message),
+      result.state === 'succeeded' ? [] : toMissingVolume(volume, result.message),
     ),
   ].map((each) => findSubstitute(view, each, { dumped, time }));
   const suspectWarnings = succeeded

@@ -6,6 +6,7 @@ export interface MissingVolumeInput {
   'reason'?: (string);
   'backup_time'?: (string);
   'is_skipped'?: (boolean);
+  'label'?: (string);
 }
 
 export interface MissingVolume {
@@ -13,4 +14,5 @@ export interface MissingVolume {
   'reason': (string);
   'backup_time': (string);
   'is_skipped': (boolean);
+  'label': (string);
 }
