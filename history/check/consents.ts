@@ -7,6 +7,7 @@ import {
   findData,
   formatCommand,
   getLife,
+  isPlannedAs,
   isRefused,
   isUnfinished,
   listData,
@@ -99,16 +100,15 @@ function findScope(
     return { allows: () => true, isExplicit: hasAgreed(command), fallback: { source: 'backup', stack }, unmounted };
   }
   if (line.startsWith('node restore')) {
-    const planned = [...getOutput(command).matchAll(PLANNED_VOLUME)].map(([, name = '']) => name);
-    const anonymous = [...getOutput(command).matchAll(PLANNED_ANONYMOUS)].map(([, label = '']) => label);
+    const planned = [PLANNED_VOLUME, PLANNED_ANONYMOUS]
+      .flatMap((pattern) => [...getOutput(command).matchAll(pattern)])
+      .map(([, name = '']) => name);
     if (getOutput(command).includes(`Stack ${stack}: backup set`))
       return { allows: () => true, isExplicit: hasAgreed(command), fallback: { source: 'backup', stack } };
-    // A volume with `o: bind` is planned as its folder.
-    const isPlanned = ({ service }: ContainerRun, { source, target, directory }: RunMount): boolean =>
-      planned.some((name) => name === source || directory.endsWith(`:${name}`)) ||
-      (/^[\da-f]{64}$/.test(source) && anonymous.includes(`${target} of ${service}`));
     const sources = servers.flatMap((server) =>
-      listData(server).flatMap((mount) => (isPlanned(server, mount) ? mount.source : [])),
+      listData(server).flatMap((mount) =>
+        planned.some((name) => isPlannedAs(server, mount, name)) ? mount.source : [],
+      ),
     );
     const [scope, [volume]] = [allowSources(sources, hasAgreed(command)), sources];
     return scope && volume ? { ...scope, fallback: { source: 'backup', stack, volume } } : undefined;

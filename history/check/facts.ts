@@ -111,6 +111,16 @@ export function isUnfinished(command: CommandRecord): boolean {
   return command.outcome !== 'ok' || /--detach|--availability drain (?!.*--wait)|^stack rm /.test(line);
 }
 
+/** Whether a plan means this mount by `name`. It names a volume with `o: bind` by its folder. */
+export const isPlannedAs = (
+  { service }: ContainerRun,
+  { source, target, directory }: RunMount,
+  name: string,
+): boolean =>
+  name === source ||
+  directory.endsWith(`:${name}`) ||
+  (/^[\da-f]{64}$/.test(source) && name.replace(/\.\d+$/, '') === `${target} of ${service}`);
+
 /** Whether the command has only been refused, before it began anything. */
 export const isRefused = ({ outcome, lines }: CommandRecord): boolean =>
   outcome === 'failed' && !lines.some(({ text }) => WORK.test(text));

@@ -34,6 +34,18 @@ test('history checker: a restore returns what was confirmed before its backup be
   assert.deepEqual(judgeRestore({ commands: [command(50, 'volume backup shop_db1', '', FAILED), RESTORE] }, 20), []);
 });
 
+test('history checker: a volume that a set lacks owes what the plan has named instead', () => {
+  const judgePlan = (volume: string, seconds: number): string[] => {
+    const plan =
+      'Stack shop: backup set abc of 1970-01-01T00:01:30Z\n' +
+      `Warning: the backup set abc lacks the volume ${volume}, which gets its backup of 1970-01-01T00:00:50Z instead`;
+    return judgeRestore({ commands: [command(100, 'stack restore --set abc --allow-partial shop', plan)] }, seconds);
+  };
+  assert.deepEqual(judgePlan('shop_db1', 50), []);
+  assert.deepEqual(judgePlan('shop_db1', 49), ['incomplete restore']);
+  assert.deepEqual(judgePlan('shop_files1', 50), ['incomplete restore']);
+});
+
 test('history checker: the way back from an upgrade gives up no more than status has said', () => {
   const line = 'stack restore --set abc --allow-partial shop';
   const judgeOffer = (loss: string, seconds: number): string[] => {

@@ -17,9 +17,11 @@ import {
   getLife,
   isAbsent,
   isBackup,
+  isPlannedAs,
   isReadOnly,
   isRefused,
   isUnfinished,
+  listData,
   toBit,
   overlaps,
 } from './facts.js';
@@ -41,13 +43,15 @@ export interface BrokenPromise {
 }
 
 const RESTORED_SET = /: backup set \S+ of (\S+)/;
+const SUBSTITUTE = /lacks the volume (.+), which gets its backup of (\S+) instead/g;
 const OFFERED_SET = /--set (\w+)[^"]*".*\. That gives up (?:under a minute|(\d+) (second|minute)s?) of writes/g;
 
 /** Returns undefined if the consent covers the loss of the number. */
 export function findBrokenPromise(history: History, consent: Consent, number: OwedNumber): BrokenPromise | undefined {
   if (wasAnnouncedAsSetAside(history, consent, number)) return undefined;
   const { fallback } = consent;
-  const backupStart = fallback ? findBackupStart(history, consent, fallback) : -Infinity;
+  const backupStart =
+    findSubstituteTime(consent, number) ?? (fallback ? findBackupStart(history, consent, fallback) : -Infinity);
   if (number.heldSince < backupStart)
     return { rule: 'incomplete restore', reason: `the backup began at ${formatTime(history, backupStart)} or later` };
   const promise = fallback && findPromise(history, consent, fallback, number.server);
@@ -97,6 +101,16 @@ function wasAnnouncedAsSetAside({ commands }: History, { command }: Consent, { s
 function findRequestedTime(command: CommandRecord | undefined): Millis | undefined {
   const time = Date.parse(command?.args.find((_, index, args) => args[index - 1] === '--at') ?? '');
   return Number.isNaN(time) ? undefined : time;
+}
+
+/** Returns the time of the earlier backup that the plan of a partial set has named for the number's data. */
+function findSubstituteTime({ command }: Consent, { server }: OwedNumber): Millis | undefined {
+  if (!command || !server) return undefined;
+  const [, , time] =
+    getOutput(command)
+      .matchAll(SUBSTITUTE)
+      .find(([, name = '']) => listData(server).some((mount) => isPlannedAs(server, mount, name))) ?? [];
+  return time === undefined ? undefined : Date.parse(time);
 }
 
 /** Returns a time at or before which the restored backup began. A standby begins as a clone of all the data. */
