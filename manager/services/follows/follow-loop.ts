@@ -1,35 +1,48 @@
 /**
- * Polls the git branches that stacks follow, and has each new head deployed.
+ * Has each new head of a followed branch deployed. Its `BranchPoller` finds the heads.
  *
  * - Owns: the attempts and the fetch failures in the records of followed stacks.
  * - Watches: those records, and the revisions of their stacks.
  * - Never: changes a service. An ordinary client does that, through the API.
  */
-import { nanosToMillis, type Millis } from '../../../lib/clock.js';
 import { generateId } from '../../../lib/id.js';
-import { limits } from '../../../lib/limits.js';
 import { Mutex } from '../../../lib/mutex.js';
-import { isCheckRequested } from '../../../model/follow/state.js';
+import { isSameMessage } from '../../../proto/objects.js';
 import type { StackFollow } from '../../../proto/types.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
 import type { StoreEventHandlers } from '../../store/watches.js';
-import { isAwaitingRelease, planUpkeep } from './decide.js';
+import { isAwaitingRelease, planUpkeep, withPollDone } from './decide.js';
+import { BranchPoller, isPollObsolete, type PolledHead } from './poller.js';
+import { updateFollow } from './record.js';
 import { FollowRun, type FollowRunOptions } from './run.js';
 
-const POLL_QUEUE_RETRY_MS: Millis = 200;
+/** An attempt that began after the poll may have fetched a newer commit than the poll has seen. */
+const isOutdated = (polled: PolledHead, follow: StackFollow): boolean =>
+  isPollObsolete(follow, polled.follow) || follow.attempt?.id !== polled.follow.attempt?.id;
 
 export class FollowLoop extends KeyedLoop<
   LoopOptions & Pick<FollowRunOptions, 'runner' | 'callNode' | 'dial' | 'nodeId'>
 > {
   readonly name = 'follows';
   readonly #runs = new Map<string, FollowRun>();
-  /** By stack, on the monotonic clock. A new leader polls at once. */
-  readonly #nextPolls = new Map<string, Millis>();
+  /** By stack, the result of the last poll, until it has been acted on. */
+  readonly #heads = new Map<string, PolledHead>();
   readonly #buildMutex = new Mutex();
+  readonly #poller = new BranchPoller({
+    ...this.options,
+    onHead: (polled) => {
+      this.#heads.set(polled.follow.id, polled);
+      this.enqueue(polled.follow.id);
+    },
+  });
 
+  override start(): void {
+    super.start();
+    this.#poller.start();
+  }
   override async stop(): Promise<void> {
-    await super.stop();
-    this.#nextPolls.clear();
+    await Promise.all([this.#poller.stop(), super.stop()]);
+    this.#heads.clear();
   }
   protected enqueueAll(): void {
     for (const { id } of this.options.store.view.stackFollows.values()) this.enqueue(id);
@@ -45,37 +58,40 @@ export class FollowLoop extends KeyedLoop<
   protected async reconcile(stack: string): Promise<void> {
     const { store, clock } = this.options;
     const run = this.#runs.get(stack);
-    if (run) return run.isObsolete ? void this.jobs.cancel(stack) : undefined;
-    await store.update((view) => {
+    if (run?.isObsolete) return void this.jobs.cancel(stack);
+    if (!run)
+      await store.update((view) => {
+        const stored = view.stackFollows.get(stack);
+        return stored ? planUpkeep({ view, now: clock.now() }, stored) : [];
+      });
+    const [follow, polled] = [store.view.stackFollows.get(stack), this.#heads.get(stack)];
+    if (!follow || follow.pause || !polled || isOutdated(polled, follow)) return void this.#heads.delete(stack);
+    if (polled.head === follow.tried_commit) return this.#storeNoNews(polled);
+    if (run || isAwaitingRelease({ view: store.view, now: clock.now() }, follow)) return;
+    this.#startRun(follow, polled.head);
+  }
+
+  async #storeNoNews(polled: PolledHead): Promise<void> {
+    const { id: stack } = polled.follow;
+    await this.options.store.update((view) => {
       const stored = view.stackFollows.get(stack);
-      return stored ? planUpkeep({ view, now: clock.now() }, stored) : [];
+      if (!stored || isOutdated(polled, stored)) return [];
+      const next = withPollDone(stored);
+      return isSameMessage(next, stored) ? [] : [updateFollow(next)];
     });
-    const follow = store.view.stackFollows.get(stack);
-    if (!follow || follow.pause) return void this.#nextPolls.delete(stack);
-    const wait = this.#computeWait(follow);
-    if (wait > 0) this.enqueueAfter(stack, wait);
-    else this.#startRun(follow);
+    if (this.#heads.get(stack) === polled) this.#heads.delete(stack);
   }
 
-  #computeWait(follow: StackFollow): Millis {
-    const { store, clock } = this.options;
-    if (isAwaitingRelease({ view: store.view, now: clock.now() }, follow)) return nanosToMillis(follow.spec.interval);
-    const untilDue = isCheckRequested(follow) ? 0 : (this.#nextPolls.get(follow.id) ?? -Infinity) - clock.monotonic();
-    if (untilDue > 0) return untilDue;
-    const polls = [...this.#runs.values()].filter(({ isPolling }) => isPolling);
-    return polls.length < limits.follow_polls_max ? 0 : POLL_QUEUE_RETRY_MS;
-  }
-
-  #startRun(follow: StackFollow): void {
+  #startRun(follow: StackFollow, head: string): void {
     const { jobs, options } = this;
-    const { id: stack, spec } = follow;
+    const { id: stack } = follow;
     if (jobs.signal.aborted) return;
     const run = new FollowRun({ ...options, jobs, buildMutex: this.#buildMutex }, follow, generateId(options.random));
     this.#runs.set(stack, run);
-    this.#nextPolls.set(stack, options.clock.monotonic() + nanosToMillis(spec.interval));
+    this.#heads.delete(stack);
     jobs.start(
       stack,
-      (signal) => run.run(signal),
+      (signal) => run.run(head, signal),
       () => {
         this.#runs.delete(stack);
         if (!jobs.signal.aborted) this.enqueue(stack);

@@ -1,4 +1,4 @@
-/** One poll of a followed branch, and the deploy of its head if that is new. */
+/** The deploy of the new head of a followed branch. */
 import type { Clock } from '../../../lib/clock.js';
 import { getErrorMessage, SwarmError, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
@@ -55,7 +55,6 @@ const toSwarmError = (error: unknown): SwarmError =>
   error instanceof SwarmError ? error : swarmError('INTERNAL', { detail: getErrorMessage(error) });
 
 export class FollowRun {
-  isPolling = true;
   readonly #options: FollowRunOptions;
   /** The record as it was when this run began. */
   readonly #follow: StackFollow;
@@ -72,12 +71,8 @@ export class FollowRun {
   }
 
   /** Stores each failure. Rejects only with the reason of `signal`. */
-  async run(signal: AbortSignal): Promise<void> {
-    const { runner, clock } = this.#options;
-    const head = await runner.findHead(this.#follow, signal).catch((error: unknown) => this.#failFetch(error, signal));
-    this.isPolling = false;
-    if (head === undefined) return;
-    if (head === this.#follow.tried_commit) return this.#writeUnlessObsolete(withPollDone);
+  async run(head: string, signal: AbortSignal): Promise<void> {
+    const { clock } = this.#options;
     const release = await acquire(this.#options.buildMutex, signal);
     let checkout: CommitCheckout | undefined;
     try {
