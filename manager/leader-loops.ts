@@ -16,6 +16,7 @@ import { IncidentLoop } from './monitoring/alerts/incident-loop.js';
 import { OutageLoop } from './monitoring/alerts/outage-loop.js';
 import type { ProblemTracker } from './monitoring/alerts/problem-tracker.js';
 import { AlertDeliveryLoop } from './monitoring/channels/deliverer.js';
+import { DeployNoticeLoop } from './monitoring/channels/deploy-notice-loop.js';
 import { createChannelSender } from './monitoring/channels/send.js';
 import { LastLinesLoop } from './monitoring/timeline/last-lines.js';
 import { NewLeaderLoop } from './monitoring/timeline/new-leader.js';
@@ -131,6 +132,7 @@ export function createLeaderLoops(options: ManagerOptions, dependencies: LeaderL
     }),
     new DnsRecordLoop({ ...asLeader, connect: createDnsConnector(clock), confirmLead: () => raft.readBarrier() }),
     new AlertDeliveryLoop({ ...asLeader, send: createChannelSender(clock), confirmLead: () => raft.readBarrier() }),
+    new DeployNoticeLoop(asLeader),
     new IncidentLoop({
       ...asLeader,
       samples: recentUse,

@@ -196,6 +196,7 @@ export class Manager {
       ...{ dial, callNode, auditEvents, networkDiagnostics, findSince, wasExplained },
       registry: images.registry,
       sshKeys: this.#options.followRunner,
+      liveLogs: this.#options.followRunner?.liveLogs,
       logs: this.#logs,
       uploads: new LayerUploads({ layerSupply, holders: () => this.api.holders, clock, random }),
       filesets: () => filesets,

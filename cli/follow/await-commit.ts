@@ -10,22 +10,26 @@ import type { App } from '../app.js';
 import { fetchStackServices } from '../commands/stack/load.js';
 import { exitCodes, type ExitCode } from '../exit-codes.js';
 import { toFollowJson } from '../render/follow.js';
+import { CommitLogPrinter } from './log-printer.js';
 
 const POLL_INTERVAL_MS: Millis = 500;
-const LOG_LINES_SHOWN = 20;
 
 /** `requested` is the record right after the request. Throws the error of a failed fetch, build or deploy. */
 export async function waitForCommit(app: App, requested: StackFollow): Promise<ExitCode> {
   const { io } = app;
   const stack = requested.id;
   const wait = { isInterrupted: false, line: '' };
+  const logPrinter = new CommitLogPrinter(app, requested);
   const stopListening = io.onInterrupt(() => (wait.isInterrupted = true));
   try {
     for (let follow = requested; !wait.isInterrupted; follow = await fetchFollow(app, follow)) {
       const line = `Stack ${stack}: ${describeFollowState(follow)}\n`;
+      const isOver = hasEnded(follow, requested);
+      if (isOver) await logPrinter.printNewLines(follow);
       if (line !== wait.line) io.err((wait.line = line));
       app.result.add({ follow: toFollowJson(follow) });
-      if (hasEnded(follow, requested)) return reportEnd(app, follow);
+      if (isOver) return reportEnd(follow, logPrinter);
+      await logPrinter.printNewLines(follow);
       if (follow.attempt?.state === 'deploying' && (await fetchStackServices(app, stack)).some(needsUser)) {
         io.err(`Its canaries wait. To go on: swarm stack promote ${stack}\n`);
         return exitCodes.awaitsPromotion;
@@ -60,15 +64,15 @@ function hasEnded(follow: StackFollow, requested: StackFollow): boolean {
   return follow.checks_done >= requested.checks_requested && !isWorking;
 }
 
-function reportEnd({ io }: App, follow: StackFollow): ExitCode {
+function reportEnd(follow: StackFollow, logPrinter: CommitLogPrinter): ExitCode {
   const { id: stack, attempt, fetch_failure: fetchFailure, deploy_key: deployKey } = follow;
   const state = getFollowState(follow);
   if (state === 'deployed' || state === 'unchanged') return exitCodes.done;
   if (state === 'paused') throw swarmError('FOLLOW_PAUSED', { stack });
-  const { message, log } = getFollowDetails(follow);
+  const { message } = getFollowDetails(follow);
   const code = (state === 'unreachable' ? fetchFailure : attempt)?.error_code ?? '';
   let advice = '';
-  if (state === 'failed') io.err(formatLogEnd(log));
+  if (state === 'failed') logPrinter.printEnd(follow);
   if (state === 'awaits_consent' && attempt)
     advice = `\nTo deploy it as it is: swarm stack follow ${stack} --approve ${formatCommitId(attempt.commit)}`;
   if (code === 'GIT_UNREACHABLE' && deployKey !== '')
@@ -78,11 +82,3 @@ function reportEnd({ io }: App, follow: StackFollow): ExitCode {
     (message || 'the deploy was cancelled') + advice,
   );
 }
-
-const formatLogEnd = (log: string): string =>
-  log
-    .split('\n')
-    .filter(Boolean)
-    .slice(-LOG_LINES_SHOWN)
-    .map((line) => `  | ${line}\n`)
-    .join('');

@@ -22,6 +22,7 @@ export interface FollowSettingFlags {
   buildNode?: string;
   interval?: string;
   caFile?: string;
+  webUrl?: string;
   tokenFile?: string;
   hostKey?: string;
   registryAuth?: string[];
@@ -88,6 +89,7 @@ export async function buildFollowRequest(
     build_node: flags.buildNode?.trim() ?? base.build_node,
     interval: interval === undefined ? base.interval : parseDuration('--interval', interval),
     ca_certificate: caFile === undefined ? base.ca_certificate : caFile && io.readFile(caFile),
+    web_url: flags.webUrl ?? base.web_url,
   };
   const registries = splitList(flags.registryAuth);
   const dropped = registries === undefined ? [] : (stored?.registries ?? []);

@@ -1,6 +1,8 @@
 /** Limits of alert channels: the destinations, such as webhooks, to which alerts are sent. */
 export const channelLimits = {
   alert_channels_max: 20,
+  /** Stacks whose deploys one channel takes. Its status has a key for each of their kept revisions. */
+  channel_stacks_max: 20,
   channel_url_bytes_max: 2_048,
   channel_ca_bytes_max: 16 * 1024,
   /** The timeout of one delivery attempt, from the DNS lookup to the end of the response. */

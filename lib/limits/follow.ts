@@ -10,6 +10,8 @@ export const followLimits = {
   /** For the same reason, only the end of a deploy's output is stored. */
   follow_log_bytes_max: 12 * 1024,
   follow_message_bytes_max: 2_000,
+  /** What the leader keeps in memory of each stack's running deploy, in characters. Readers ask twice a second. */
+  follow_live_log_length_max: 64 * 1024,
   /** Polls at a time, since a new leader begins with those of all stacks. */
   follow_polls_max: 8,
   follow_poll_ms: 30_000,
@@ -21,6 +23,12 @@ export const followLimits = {
   follow_deploy_ms: 3_600_000,
   /** A commit may itself be what has ended its attempts, such as by a build that takes the leader's host down. */
   follow_interruptions_max: 3,
+  /** One try to post a commit's status, with the search for the server's API. */
+  commit_status_try_ms: 30_000,
+  /** The pauses between them double from 5 seconds, so the tries last for about two and a half hours. */
+  commit_status_tries_max: 12,
+  /** The longest pause between tries, also if the server asks for more. GitHub's rate limit ends each hour. */
+  commit_status_wait_ms_max: 3_600_000,
   /** What a node keeps of its builds, to make the next ones fast. */
   build_cache_bytes_max: 5 * 1024 * 1024 * 1024,
   /** The share of a host's available memory that a build may use. The rest is left for the growth of tasks. */

@@ -84,13 +84,15 @@ import { explainTask } from '../services/scheduler/explain.js';
 import { withOrigin } from '../store/origin.js';
 import type { Store } from '../store/types.js';
 import { syncAndAuthorize } from './authorize.js';
+import { readFollowLog, type FollowLogOptions } from './follow-log.js';
 import { getHealth, type HealthOptions } from './health.js';
 import { SettingsApi } from './settings.js';
 import { routeDiagnostics, planReboot, updateNode, type LeaderForwardingOptions } from './leader-forwarding.js';
 import { createTaskContainers, type TaskContainerOptions } from './task-containers.js';
 import { serveWatch } from './watch.js';
 
-interface ClusterApiOptions extends LeaderForwardingOptions, HealthOptions, FollowApiOptions, TaskContainerOptions {
+interface ClusterApiOptions
+  extends LeaderForwardingOptions, HealthOptions, FollowApiOptions, FollowLogOptions, TaskContainerOptions {
   store: Store;
   identity: LiveIdentity;
   random: Random;
@@ -296,6 +298,7 @@ function createHandlers(options: ClusterApiOptions): Handlers {
     followStack: (request, call) => follows.follow(request, call),
     controlStackFollow: (request, call) => follows.control(request, call),
     listStackFollows: ({ stack }) => ({ follows: follows.list(stack) }),
+    readFollowLog: (request, call) => readFollowLog(options, request, call),
     unfollowStack: ({ stack }) => follows.unfollow(stack),
 
     listTasks: (request) => ({ tasks: tasks.list(request) }),

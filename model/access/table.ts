@@ -60,6 +60,7 @@ export const CLUSTER_CALL_ROLES = {
   followStack: 'admin', // its rights outlast the caller's access
   controlStackFollow: 'deploy',
   listStackFollows: 'view',
+  readFollowLog: 'view',
   unfollowStack: 'deploy',
 
   listTasks: 'view',

@@ -9,6 +9,8 @@ export const QUESTIONS_LEVEL = 24;
 export const ANONYMOUS_VOLUMES_LEVEL = 24;
 /** From this level on, an app upgrade records which earlier images have run beside its own. */
 export const CONCURRENT_IMAGES_LEVEL = 24;
+/** From this level on, the record of a followed stack has a queue of commit statuses. */
+export const COMMIT_STATUSES_LEVEL = 24;
 /** From this level on, replicas share a named volume unless their file asks for copies. */
 export const DEFAULT_SHARING_LEVEL = 24;
 /** From this level on, a task that takes an `empty` volume to another node stops the other services on the old copy. */

@@ -36,6 +36,17 @@ export const FEATURES: readonly Feature[] = [
   { name: 'x-shared: false', level: 24, indicators: ['VolumePolicy.separate_copies'] },
   { name: 'replicas that share a volume by default', level: 24, indicators: ['Service.shared_volumes'] },
   { name: 'the questions of commits', level: 24, indicators: ['FollowAttempt.missing_consents'] },
+  { name: 'commit statuses', level: 24, indicators: ['StackFollow.status_queue', 'FollowSpec.web_url'] },
+  {
+    name: 'alert add --deploys',
+    level: 24,
+    indicators: [
+      'AddAlertChannelRequest.deploy_stacks',
+      'AlertChannelSpec.deploy_stacks',
+      'AlertChannelStatus.known_deploys',
+      'Notice.kind=deploy',
+    ],
+  },
   { name: 'the record of versions that ran side by side', level: 24, indicators: ['AppUpgrade.concurrent_images'] },
   {
     name: 'datasets',

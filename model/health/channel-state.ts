@@ -1,3 +1,4 @@
+import { formatShortList } from '../../lib/short-list.js';
 import type { AlertChannel } from '../../proto/types.js';
 
 /**
@@ -8,3 +9,9 @@ export function getChannelState({ stopped, failure }: AlertChannel['status']): '
   if (stopped) return 'stopped';
   return failure === '' ? 'ok' : 'failing';
 }
+
+/** Returns "alerts", or text such as "the deploys of shop, blog". */
+export const describeChannelMessages = ({
+  deploy_stacks: stacks,
+}: Pick<AlertChannel['spec'], 'deploy_stacks'>): string =>
+  stacks.length === 0 ? 'alerts' : `the deploys of ${formatShortList(stacks)}`;

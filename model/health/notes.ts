@@ -31,5 +31,6 @@ function buildQuorumNotes({ view }: HealthContext): string[] {
 }
 
 function buildAlertingNotes({ view }: HealthContext): string[] {
-  return view.alertChannels.size === 0 ? ['Nobody gets alerts. Add a channel with "swarm alert add URL"'] : [];
+  const isAlerted = [...view.alertChannels.values()].some(({ spec }) => spec.deploy_stacks.length === 0);
+  return isAlerted ? [] : ['Nobody gets alerts. Add a channel with "swarm alert add URL"'];
 }

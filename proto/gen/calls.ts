@@ -37,6 +37,7 @@ export interface ControlCalls {
   FollowStack: { request: import("./swarm/v1/FollowStackRequest.js").FollowStackRequest; answer: import("./swarm/v1/StackFollow.js").StackFollow; answerName: "StackFollow"; isStream: false };
   ControlStackFollow: { request: import("./swarm/v1/ControlStackFollowRequest.js").ControlStackFollowRequest; answer: import("./swarm/v1/StackFollow.js").StackFollow; answerName: "StackFollow"; isStream: false };
   ListStackFollows: { request: import("./swarm/v1/ListStackFollowsRequest.js").ListStackFollowsRequest; answer: import("./swarm/v1/ListStackFollowsResponse.js").ListStackFollowsResponse; answerName: "ListStackFollowsResponse"; isStream: false };
+  ReadFollowLog: { request: import("./swarm/v1/ReadFollowLogRequest.js").ReadFollowLogRequest; answer: import("./swarm/v1/ReadFollowLogResponse.js").ReadFollowLogResponse; answerName: "ReadFollowLogResponse"; isStream: false };
   UnfollowStack: { request: import("./swarm/v1/UnfollowStackRequest.js").UnfollowStackRequest; answer: import("./swarm/v1/UnfollowStackResponse.js").UnfollowStackResponse; answerName: "UnfollowStackResponse"; isStream: false };
   ListTasks: { request: import("./swarm/v1/ListRequest.js").ListRequest; answer: import("./swarm/v1/ListTasksResponse.js").ListTasksResponse; answerName: "ListTasksResponse"; isStream: false };
   GetTask: { request: import("./swarm/v1/GetRequest.js").GetRequest; answer: import("./swarm/v1/Task.js").Task; answerName: "Task"; isStream: false };

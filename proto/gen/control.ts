@@ -62,6 +62,8 @@ import type { ClusterInput as _swarm_v1_ClusterInput, Cluster as _swarm_v1_Clust
 import type { ClusterSpecInput as _swarm_v1_ClusterSpecInput, ClusterSpec as _swarm_v1_ClusterSpec } from './swarm/v1/ClusterSpec.js';
 import type { CommitFilesetsRequestInput as _swarm_v1_CommitFilesetsRequestInput, CommitFilesetsRequest as _swarm_v1_CommitFilesetsRequest } from './swarm/v1/CommitFilesetsRequest.js';
 import type { CommitFilesetsResponseInput as _swarm_v1_CommitFilesetsResponseInput, CommitFilesetsResponse as _swarm_v1_CommitFilesetsResponse } from './swarm/v1/CommitFilesetsResponse.js';
+import type { CommitStatusInput as _swarm_v1_CommitStatusInput, CommitStatus as _swarm_v1_CommitStatus } from './swarm/v1/CommitStatus.js';
+import type { CommitStatusQueueInput as _swarm_v1_CommitStatusQueueInput, CommitStatusQueue as _swarm_v1_CommitStatusQueue } from './swarm/v1/CommitStatusQueue.js';
 import type { ComposeContainerInput as _swarm_v1_ComposeContainerInput, ComposeContainer as _swarm_v1_ComposeContainer } from './swarm/v1/ComposeContainer.js';
 import type { ComposeMountInput as _swarm_v1_ComposeMountInput, ComposeMount as _swarm_v1_ComposeMount } from './swarm/v1/ComposeMount.js';
 import type { ComposeProjectInput as _swarm_v1_ComposeProjectInput, ComposeProject as _swarm_v1_ComposeProject } from './swarm/v1/ComposeProject.js';
@@ -363,6 +365,8 @@ import type { QuorumInput as _swarm_v1_QuorumInput, Quorum as _swarm_v1_Quorum }
 import type { RaftConfigInput as _swarm_v1_RaftConfigInput, RaftConfig as _swarm_v1_RaftConfig } from './swarm/v1/RaftConfig.js';
 import type { RateLimitInput as _swarm_v1_RateLimitInput, RateLimit as _swarm_v1_RateLimit } from './swarm/v1/RateLimit.js';
 import type { ReadFilesetRequestInput as _swarm_v1_ReadFilesetRequestInput, ReadFilesetRequest as _swarm_v1_ReadFilesetRequest } from './swarm/v1/ReadFilesetRequest.js';
+import type { ReadFollowLogRequestInput as _swarm_v1_ReadFollowLogRequestInput, ReadFollowLogRequest as _swarm_v1_ReadFollowLogRequest } from './swarm/v1/ReadFollowLogRequest.js';
+import type { ReadFollowLogResponseInput as _swarm_v1_ReadFollowLogResponseInput, ReadFollowLogResponse as _swarm_v1_ReadFollowLogResponse } from './swarm/v1/ReadFollowLogResponse.js';
 import type { ReadyCheckInput as _swarm_v1_ReadyCheckInput, ReadyCheck as _swarm_v1_ReadyCheck } from './swarm/v1/ReadyCheck.js';
 import type { RebalanceRequestInput as _swarm_v1_RebalanceRequestInput, RebalanceRequest as _swarm_v1_RebalanceRequest } from './swarm/v1/RebalanceRequest.js';
 import type { RebalanceResponseInput as _swarm_v1_RebalanceResponseInput, RebalanceResponse as _swarm_v1_RebalanceResponse } from './swarm/v1/RebalanceResponse.js';
@@ -626,6 +630,8 @@ export interface ProtoGrpcType {
       ClusterSpec: MessageTypeDefinition<_swarm_v1_ClusterSpecInput, _swarm_v1_ClusterSpec>
       CommitFilesetsRequest: MessageTypeDefinition<_swarm_v1_CommitFilesetsRequestInput, _swarm_v1_CommitFilesetsRequest>
       CommitFilesetsResponse: MessageTypeDefinition<_swarm_v1_CommitFilesetsResponseInput, _swarm_v1_CommitFilesetsResponse>
+      CommitStatus: MessageTypeDefinition<_swarm_v1_CommitStatusInput, _swarm_v1_CommitStatus>
+      CommitStatusQueue: MessageTypeDefinition<_swarm_v1_CommitStatusQueueInput, _swarm_v1_CommitStatusQueue>
       ComposeContainer: MessageTypeDefinition<_swarm_v1_ComposeContainerInput, _swarm_v1_ComposeContainer>
       ComposeMount: MessageTypeDefinition<_swarm_v1_ComposeMountInput, _swarm_v1_ComposeMount>
       ComposeProject: MessageTypeDefinition<_swarm_v1_ComposeProjectInput, _swarm_v1_ComposeProject>
@@ -927,6 +933,8 @@ export interface ProtoGrpcType {
       RaftConfig: MessageTypeDefinition<_swarm_v1_RaftConfigInput, _swarm_v1_RaftConfig>
       RateLimit: MessageTypeDefinition<_swarm_v1_RateLimitInput, _swarm_v1_RateLimit>
       ReadFilesetRequest: MessageTypeDefinition<_swarm_v1_ReadFilesetRequestInput, _swarm_v1_ReadFilesetRequest>
+      ReadFollowLogRequest: MessageTypeDefinition<_swarm_v1_ReadFollowLogRequestInput, _swarm_v1_ReadFollowLogRequest>
+      ReadFollowLogResponse: MessageTypeDefinition<_swarm_v1_ReadFollowLogResponseInput, _swarm_v1_ReadFollowLogResponse>
       ReadyCheck: MessageTypeDefinition<_swarm_v1_ReadyCheckInput, _swarm_v1_ReadyCheck>
       Rebalance: EnumTypeDefinition
       RebalanceRequest: MessageTypeDefinition<_swarm_v1_RebalanceRequestInput, _swarm_v1_RebalanceRequest>

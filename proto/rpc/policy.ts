@@ -91,6 +91,7 @@ const METHOD_POLICIES: Record<string, Record<string, MethodPolicy>> = {
     FollowStack: acts(USERS),
     ControlStackFollow: acts(USERS),
     ListStackFollows: reads(USERS),
+    ReadFollowLog: reads(USERS),
     UnfollowStack: acts(USERS),
     ListTasks: reads(READERS),
     StreamTasks: reads(READERS),

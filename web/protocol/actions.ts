@@ -80,7 +80,13 @@ export type WebUiAction =
   | { kind: 'silence'; target: string; duration: string; comment: string }
   | { kind: 'end-silence'; target: string }
   /** Without `receiver`, the kind of channel is detected from the URL. No response contains any part of the URL. */
-  | { kind: 'add-channel'; url: string; name: string; receiver?: AlertReceiverKind | undefined }
+  | {
+      kind: 'add-channel';
+      url: string;
+      name: string;
+      receiver?: AlertReceiverKind | undefined;
+      deploys?: string | undefined;
+    }
   | { kind: 'test-channel'; channel: string }
   | { kind: 'remove-channel'; channel: string }
   | { kind: 'end-sign-in'; id: string };

@@ -12,6 +12,8 @@ export type AlertReceiverKind = AlertChannelSpec['kind'];
 export interface AlertChannelSummary {
   name: string;
   kind: AlertReceiverKind;
+  /** The stacks whose deploys it gets in place of alerts. */
+  deployStacks: string[];
   /** `stopped`: the channel gets no messages until a test succeeds. */
   state: 'ok' | 'failing' | 'stopped';
   deliveredAt: string;

@@ -27,6 +27,7 @@ export async function listChannels({ cluster, call }: WebUiCallContext): Promise
     .map(({ id, spec, status }) => ({
       name: spec.name,
       kind: spec.kind,
+      deployStacks: spec.deploy_stacks,
       state: getChannelState(status),
       deliveredAt: status.delivered_at,
       failure: status.failure,

@@ -22,6 +22,7 @@ export type WebUiMethod =
   | `${'follow' | 'unfollow'}Stack`
   | 'controlStackFollow'
   | 'listStackFollows'
+  | 'readFollowLog'
   | 'removeNetwork'
   | `set${'Stopped' | 'Maintenance'}`
   | 'getNetwork'

@@ -4,8 +4,10 @@
  * the pings stop.
  */
 import { swarmError } from '../../../lib/errors.js';
+import { describeChannelMessages } from '../../../model/health/channel-state.js';
 import { makeAlertChannel } from '../../../proto/alert-objects.js';
 import type { Io } from '../../app.js';
+import { collectValues } from '../../flags/define.js';
 import type { AddCommand } from '../shared.js';
 
 interface Options {
@@ -14,6 +16,7 @@ interface Options {
   urlFile?: string;
   secretFile?: string;
   caFile?: string;
+  deploys?: string[];
 }
 
 export const addCommand: AddCommand = (command, app) => {
@@ -24,6 +27,7 @@ export const addCommand: AddCommand = (command, app) => {
       '--kind <string>',
       'ntfy, slack, discord, telegram, email, alertmanager, deadman or webhook (default: as the URL shows, else webhook)',
     )
+    .option('--deploys <stack>', 'Send the result of each deploy of this stack, in place of alerts', collectValues)
     .option('--url-file <file>', 'File with the URL')
     .option('--secret-file <file>', 'Webhook: file with the secret that signs the messages (default: a new one)')
     .option('--ca-file <file>', "CA certificate, if the receiver's certificate is from a private CA")
@@ -41,26 +45,30 @@ Examples:
   swarm alert add 'https://api.telegram.org/botTOKEN/sendMessage?chat_id=ID'
   swarm alert add 'smtp://USER:PASSWORD@mail.example.com?from=swarm@example.com&to=ops@example.com'
   swarm alert add http://alertmanager.example.com:9093/api/v2/alerts
-  swarm alert add --kind deadman https://checks.example.com/ping/TOKEN`,
+  swarm alert add --kind deadman https://checks.example.com/ping/TOKEN
+  swarm alert add --deploys shop https://ntfy.sh/TOPIC`,
     )
     .action(
-      app.action<Options>(async ([urlArgument], { name = '', kind = '', urlFile, secretFile, caFile }) => {
-        const { io } = app;
-        const url = await readChannelUrl(io, urlArgument, urlFile);
-        const [signing_secret, ca_certificate] = [readOptionalFile(io, secretFile), readOptionalFile(io, caFile)];
-        const request = { url, name, kind, signing_secret, ca_certificate };
-        const response = await app.cluster.addAlertChannel(request);
-        const { spec } = makeAlertChannel(response.channel ?? {});
-        io.out(`${spec.name}\n`);
-        io.err(
-          spec.kind === 'deadman'
-            ? 'The first ping was delivered. The leader now sends one every minute.\n'
-            : `A test message was delivered (${spec.kind}). Alerts now go to this channel.\n`,
-        );
-        if (response.signing_secret === '') return;
-        io.err('The receiver can check the signatures with this secret. It is not shown again:\n');
-        io.out(`${response.signing_secret}\n`);
-      }),
+      app.action<Options>(
+        async ([urlArgument], { name = '', kind = '', urlFile, secretFile, caFile, deploys = [] }) => {
+          const { io } = app;
+          const url = await readChannelUrl(io, urlArgument, urlFile);
+          const [signing_secret, ca_certificate] = [readOptionalFile(io, secretFile), readOptionalFile(io, caFile)];
+          const deploy_stacks = deploys.flatMap((value) => value.split(',')).map((stack) => stack.trim());
+          const request = { url, name, kind, signing_secret, ca_certificate, deploy_stacks };
+          const response = await app.cluster.addAlertChannel(request);
+          const { spec } = makeAlertChannel(response.channel ?? {});
+          io.out(`${spec.name}\n`);
+          io.err(
+            spec.kind === 'deadman'
+              ? 'The first ping was delivered. The leader now sends one every minute.\n'
+              : `A test message was delivered (${spec.kind}). This channel now gets ${describeChannelMessages(spec)}.\n`,
+          );
+          if (response.signing_secret === '') return;
+          io.err('The receiver can check the signatures with this secret. It is not shown again:\n');
+          io.out(`${response.signing_secret}\n`);
+        },
+      ),
     );
 };
 

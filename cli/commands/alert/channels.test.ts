@@ -63,6 +63,17 @@ test('alert: a channel is added after its test, stops when it is gone, and never
   assert.equal(shown.filter((text) => text.includes(secret)).length, 2, 'in one answer, which the command prints');
 });
 
+test('alert add --deploys: the channel is none for alerts, and its URL can be one too', async (t) => {
+  const { alert } = await open(t);
+  const { url } = await standIn(t, 'webhook', clock);
+  assert.match((await alert(['add', url, '--deploys', 'shop,blog'])).err, /now gets the deploys of shop, blog/);
+  const { out, err } = await alert(['ls']);
+  assert.match(out, /DEPLOYS OF.*\nwebhook +webhook +shop, blog +ok/);
+  assert.match(err, /Nobody gets alerts/);
+  assert.match((await alert(['add', url, '--deploys', 'blog'])).err, /already has this URL/);
+  assert.match((await alert(['add', url])).err, /now gets alerts/);
+});
+
 test('alert add: bad input is refused before anything is sent', async (t) => {
   const { alert } = await open(t);
   const { url, taken } = await standIn(t, 'webhook', clock);
@@ -73,6 +84,8 @@ test('alert add: bad input is refused before anything is sent', async (t) => {
     [[url, '--secret-file', 'f'], /"whsec_" followed by/],
     [[url, '--kind', 'slack', '--secret-file', 'f'], /only a webhook has a signing secret/],
     [[url, '--ca-file', 'f'], /certificate in PEM format/],
+    [[url, '--deploys', 'a b'], /invalid stack name/],
+    [[url, '--kind', 'alertmanager', '--deploys', 'shop'], /cannot take deploys/],
   ];
   for (const [args, why] of cases) assert.match((await alert(['add', ...args], { readFile: () => 'text' })).err, why);
   assert.deepEqual(taken, []);

@@ -12,7 +12,7 @@ import { toRawOutput } from '../../render/escape.js';
 import { isHumanOutput, getListFormat, type AddCommand, type ListOptions } from '../shared.js';
 import { listChannels, type ListedChannel } from './channels.js';
 
-function createColumns(now: Millis): ListColumn<ListedChannel>[] {
+function createColumns(now: Millis, hasDeploys: boolean): ListColumn<ListedChannel>[] {
   const formatAge = (time: string): string => `${formatHumanDuration(now - parseTime(time))} ago`;
   const formatLastDelivery = ({ spec, status }: ListedChannel): string => {
     if (spec.kind !== 'deadman') return formatAge(status.delivered_at);
@@ -22,6 +22,7 @@ function createColumns(now: Millis): ListColumn<ListedChannel>[] {
     { key: 'ID', header: 'ID', value: ({ id }) => id, extra: true },
     { key: 'Name', header: 'NAME', value: ({ spec }) => spec.name },
     { key: 'Kind', header: 'KIND', value: ({ spec }) => spec.kind },
+    { key: 'Deploys', header: 'DEPLOYS OF', value: ({ spec }) => spec.deploy_stacks.join(', '), extra: !hasDeploys },
     { key: 'State', header: 'STATE', value: ({ status }) => getChannelState(status) },
     { key: 'LastDelivery', header: 'LAST DELIVERY', value: formatLastDelivery },
     { key: 'Waiting', header: 'WAITING', value: ({ waiting }) => String(waiting) },
@@ -43,9 +44,11 @@ export const addCommand: AddCommand = (command, app) => {
       app.action<ListOptions>(async (_, options) => {
         const { io } = app;
         const channels = await listChannels(app);
-        io.out(toRawOutput(renderList(channels, createColumns(io.clock.now()), getListFormat(options))));
+        const forAlerts = channels.filter(({ spec }) => spec.deploy_stacks.length === 0);
+        const columns = createColumns(io.clock.now(), forAlerts.length < channels.length);
+        io.out(toRawOutput(renderList(channels, columns, getListFormat(options))));
         if (!isHumanOutput(options)) return;
-        if (channels.length === 0) io.err('Nobody gets alerts. Add a channel with "swarm alert add URL".\n');
+        if (forAlerts.length === 0) io.err('Nobody gets alerts. Add a channel with "swarm alert add URL".\n');
         for (const { spec } of channels.filter(({ status }) => status.stopped))
           io.err(`${spec.name} gets no messages until "swarm alert test ${spec.name}" succeeds.\n`);
       }),

@@ -20,7 +20,8 @@ const FOR_VIEW = `getCluster listNodes getNode listServices getService getRevisi
   listStackRevisions listTasks getTask explainTask listSecrets getSecret listConfigs getConfig listNetworks getNetwork
   listAlertChannels getAlertChannel getHealth listSilences listBackups listVolumes getVolume measureVolumes watch
   serviceLogs searchLogs timeline getUsage listRoutes listDnsZones getDnsZone listAnonymousVolumes
-  listStackBackups listBackupSets countDisruptions listStackVariables listStackFollows listRemovedStacks`.split(/\s+/);
+  listStackBackups listBackupSets countDisruptions listStackVariables listStackFollows listRemovedStacks
+  readFollowLog`.split(/\s+/);
 const FOR_DEPLOY =
   `createService updateService removeService promote setStopped deployStack recoverObjects preview resolveImage
   createSecret updateSecret removeSecret matchSecret createConfig updateConfig removeConfig createNetwork removeNetwork

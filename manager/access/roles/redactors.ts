@@ -109,6 +109,7 @@ export const RESPONSE_REDACTORS: {
 
   controlStackFollow: unchanged,
   listStackFollows: unchanged,
+  readFollowLog: unchanged,
   unfollowStack: unchanged,
 
   listTasks: ({ tasks }, authorizer) => ({ tasks: mapLazyList(tasks, (item) => redactTask(item, authorizer)) }),

@@ -32,7 +32,7 @@ import {
 import { makeIncident, makeNotice } from '../../../proto/alert-objects.js';
 import type { Incident, Notice } from '../../../proto/types.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
-import { acceptsNotices } from '../channels/queue.js';
+import { acceptsAlerts } from '../channels/queue.js';
 import type { ProblemTracker } from './problem-tracker.js';
 
 export interface IncidentContext extends HealthContext {
@@ -60,14 +60,18 @@ export function planIncidentChanges(groups: readonly ProblemGroup[], context: In
   }
   const changes = changesByIncident.flat();
   const surplus = view.notices.size + changes.filter(({ kind }) => kind === 'notice').length - limits.notices_max;
-  const oldest = surplus > 0 ? [...view.notices.values()].sort((a, b) => a.created_at.localeCompare(b.created_at)) : [];
+  const dispensable = surplus > 0 ? [...view.notices.values()].sort(compareDispensability) : [];
   const expired = [...view.silences.values()].filter(({ until }) => parseTime(until) <= now);
   return [
     ...changes,
-    ...oldest.slice(0, surplus).map((object): StoreChange => ({ action: 'remove', kind: 'notice', object })),
+    ...dispensable.slice(0, surplus).map((object): StoreChange => ({ action: 'remove', kind: 'notice', object })),
     ...expired.map((object): StoreChange => ({ action: 'remove', kind: 'silence', object })),
   ];
 }
+
+/** The results of deploys give way to alerts, and older notices to newer ones. */
+const compareDispensability = (a: Notice, b: Notice): number =>
+  Number(b.kind === 'deploy') - Number(a.kind === 'deploy') || a.created_at.localeCompare(b.created_at);
 
 /**
  * Returns the changes for one group of problems. `currentKeys` are those of all groups: an incident gives up a problem
@@ -217,7 +221,7 @@ function getAlertDelay(problem: HealthProblem, context: HealthContext): Millis {
  * names no working channel cannot swallow a message.
  */
 function selectChannels(problems: readonly HealthProblem[], context: IncidentContext): string[] {
-  const channels = [...context.view.alertChannels.values()].filter(acceptsNotices);
+  const channels = [...context.view.alertChannels.values()].filter(acceptsAlerts);
   const orAll = (ids: string[]): string[] => (ids.length > 0 ? ids : channels.map(({ id }) => id));
   const toChannelIds = (names: readonly string[] = []): string[] =>
     channels.filter(({ spec }) => names.includes(spec.name)).map(({ id }) => id);

@@ -21,7 +21,7 @@ import type { Notice } from '../../../proto/types.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 import type { StoreEventHandlers } from '../../store/watches.js';
-import { acceptsNotices } from '../channels/queue.js';
+import { acceptsAlerts } from '../channels/queue.js';
 import { CONTACT_SAVE_INTERVAL, type LeaderContactTracker, type LeaderlessPeriod } from './leader-contact.js';
 
 const WORK_QUEUE_KEY = 'cluster';
@@ -75,7 +75,7 @@ export class OutageLoop extends KeyedLoop<
     if (!outage) return [];
     const isSilenced = listActiveSilences({ view, now: clock.now() }).some(({ scope }) => scope === 'cluster');
     const channel_ids = [...view.alertChannels.values()]
-      .filter((channel) => acceptsNotices(channel) && (this.#allClearTimes.get(channel.id) ?? '') < outage.from)
+      .filter((channel) => acceptsAlerts(channel) && (this.#allClearTimes.get(channel.id) ?? '') < outage.from)
       .map(({ id }) => id);
     const markNotified = updateLastOutage(view, { ...outage, is_told: true });
     if (

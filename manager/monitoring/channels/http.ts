@@ -57,7 +57,7 @@ function getStatusHint(status: number): string {
   return status === 429 ? ' (too many messages)' : '';
 }
 
-function parseRetryAfterHeader({ headers }: IncomingMessage, now: Millis): Millis | undefined {
+export function parseRetryAfterHeader({ headers }: IncomingMessage, now: Millis): Millis | undefined {
   const text = headers['retry-after'] ?? '';
   const delay = /^[\d.]+$/.test(text) ? Number(text) * 1000 : parseTime(text) - now;
   return Number.isNaN(delay) ? undefined : delay;
@@ -72,7 +72,7 @@ async function readRetryAfterFromBody(response: IncomingMessage): Promise<Millis
   return seconds === undefined ? undefined : Number(seconds) * 1000;
 }
 
-async function readBodyStart(response: IncomingMessage): Promise<string> {
+export async function readBodyStart(response: IncomingMessage): Promise<string> {
   let text = '';
   for await (const chunk of response) {
     text += String(chunk);

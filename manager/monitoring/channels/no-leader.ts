@@ -21,7 +21,7 @@ import type { LoopOptions } from '../../loops/keyed-loop.js';
 import { CHANNEL_KINDS } from './kinds/table.js';
 import { toChannelMessage } from './messages.js';
 import { ChannelBackoff, PERIODIC_INTERVAL_MS } from './channel-backoff.js';
-import { acceptsNotices } from './queue.js';
+import { acceptsAlerts } from './queue.js';
 import type { ChannelSender } from './types.js';
 
 const ALERT_DELAY_MS = 60_000;
@@ -96,7 +96,7 @@ export class NoLeaderAlerter {
     if (!(await this.#sleep(Math.max(ALERT_DELAY_MS, plannedDowntime), signal))) return;
     const { id: self, membership } = group.status();
     const rank = [...membership.members].sort().indexOf(self);
-    const channels = [...store.view.alertChannels.values()].filter(acceptsNotices);
+    const channels = [...store.view.alertChannels.values()].filter(acceptsAlerts);
     if (rank < 0 || channels.length === 0 || !(await this.#sleep(rank * STAGGER_MS, signal))) return;
     const others = membership.members.filter((id) => id !== self);
     const responses = await Promise.all(others.map(this.#options.queryManager));

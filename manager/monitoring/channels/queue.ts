@@ -19,6 +19,10 @@ type Status = AlertChannel['status'];
 export const acceptsNotices = ({ spec, status }: AlertChannel): boolean =>
   !status.stopped && CHANNEL_KINDS[spec.kind].periodic !== 'ping';
 
+/** A channel for deploys gets only those. */
+export const acceptsAlerts = (channel: AlertChannel): boolean =>
+  acceptsNotices(channel) && channel.spec.deploy_stacks.length === 0;
+
 /**
  * Returns the channel's queue, oldest first. It uses the order in which the notices were stored, not their timestamps,
  * since the clocks of two leaders may disagree.

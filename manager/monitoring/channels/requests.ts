@@ -5,6 +5,7 @@ import { generateId } from '../../../lib/id.js';
 import { limits } from '../../../lib/limits.js';
 import type { Random } from '../../../lib/random.js';
 import type { ClusterCall } from '../../../model/cluster-api.js';
+import { validateStackName } from '../../../model/stack/name.js';
 import { makeAlertChannel } from '../../../proto/alert-objects.js';
 import type { AddAlertChannelRequest } from '../../../proto/gen/swarm/v1/AddAlertChannelRequest.js';
 import type { AddAlertChannelResponse } from '../../../proto/gen/swarm/v1/AddAlertChannelResponse.js';
@@ -13,6 +14,8 @@ import { redactAlertChannel } from '../../rules/objects/redact.js';
 import { resolveAlertChannel } from '../../rules/objects/resolve.js';
 import { checkCount, fieldError, isNameComponent, specError } from '../../rules/validate/errors.js';
 import type { Store, StoreView } from '../../store/types.js';
+import { withKnownDeploys } from './deploy-notice-loop.js';
+import { CHANNEL_KINDS } from './kinds/table.js';
 import { isSigningSecret, generateSigningSecret } from './kinds/webhook.js';
 import { buildTestMessage } from './messages.js';
 import { listQueuedNotices, computeChannelStatus, planStatusUpdate } from './queue.js';
@@ -69,7 +72,7 @@ export class AlertChannelApi {
     await store.update(
       (view) => {
         checkCanAdd(view, spec);
-        return [{ action: 'create', kind: 'alert_channel', object }];
+        return [{ action: 'create', kind: 'alert_channel', object: withKnownDeploys(view, object) }];
       },
       { author },
     );
@@ -130,7 +133,11 @@ function parseChannelSpec(view: StoreView, request: AddAlertChannelRequest): Ale
     throw specError(
       `the authority must be a certificate in PEM format, of at most ${limits.channel_ca_bytes_max} bytes`,
     );
-  return { name, kind, url, signing_secret: secret, ca_certificate: ca };
+  const deploy_stacks = [...new Set(request.deploy_stacks.map(validateStackName))];
+  checkCount('stacks of a channel', deploy_stacks, limits.channel_stacks_max);
+  if (deploy_stacks.length > 0 && CHANNEL_KINDS[kind].periodic)
+    throw specError(`a channel of the kind ${kind} cannot take deploys, since it shows no single messages`);
+  return { name, kind, url, signing_secret: secret, ca_certificate: ca, deploy_stacks };
 }
 
 function pickUnusedName({ alertChannels }: StoreView, kind: string): string {
@@ -148,9 +155,13 @@ export function isCertificate(pem: string): boolean {
   }
 }
 
+/** One URL may be a channel for alerts, and another for deploys. */
+const sharesMessages = ({ deploy_stacks: a }: AlertChannelSpec, { deploy_stacks: b }: AlertChannelSpec): boolean =>
+  a.length + b.length === 0 || a.some((stack) => b.includes(stack));
+
 function checkCanAdd({ alertChannels }: StoreView, spec: AlertChannelSpec): void {
   const others = [...alertChannels.values()];
-  const duplicate = others.find((other) => other.spec.url === spec.url);
+  const duplicate = others.find((other) => other.spec.url === spec.url && sharesMessages(other.spec, spec));
   if (duplicate) throw swarmError('CHANNEL_EXISTS', { name: duplicate.spec.name });
   if (alertChannels.byName(spec.name)) throw swarmError('NAME_CONFLICT', { kind: 'alert channel', name: spec.name });
   checkCount('alert channels', [...others, spec], limits.alert_channels_max);

@@ -27,7 +27,13 @@ function send(
   url: string,
   { clock = new SimClock(), text = TEXT, ca = '' }: { clock?: Clock; text?: string; ca?: string } = {},
 ): Promise<DeliveryResult> {
-  const channel = { ...parseChannelUrl(url, kind), name: kind, signing_secret: SECRET, ca_certificate: ca };
+  const channel = {
+    ...parseChannelUrl(url, kind),
+    name: kind,
+    signing_secret: SECRET,
+    ca_certificate: ca,
+    deploy_stacks: [],
+  };
   return createChannelSender(clock)(channel, { ...MESSAGE, text }, new AbortController().signal);
 }
 const whyOf = (outcome: DeliveryResult): string =>

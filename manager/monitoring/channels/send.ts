@@ -15,23 +15,6 @@ const TIMED_OUT: DeliveryResult = {
   why: `no answer within ${limits.channel_attempt_ms / 1000} seconds`,
 };
 
-const PRIVATE_CA = "the receiver's certificate is not from a known authority. Name a private one with --ca-file";
-const CAUSES: Readonly<Record<string, string>> = {
-  ENOTFOUND: 'the name of the host is not known',
-  EAI_AGAIN: 'no name server answers',
-  ECONNREFUSED: 'the host refuses the connection',
-  ECONNRESET: 'the receiver has closed the connection',
-  EHOSTUNREACH: 'there is no route to the host',
-  ENETUNREACH: 'there is no route to the host',
-  EPROTO: 'the receiver does not speak TLS on this port',
-  CERT_HAS_EXPIRED: "the receiver's certificate has expired",
-  ERR_TLS_CERT_ALTNAME_INVALID: "the receiver's certificate is for another name",
-  DEPTH_ZERO_SELF_SIGNED_CERT: PRIVATE_CA,
-  SELF_SIGNED_CERT_IN_CHAIN: PRIVATE_CA,
-  UNABLE_TO_GET_ISSUER_CERT_LOCALLY: PRIVATE_CA,
-  UNABLE_TO_VERIFY_LEAF_SIGNATURE: PRIVATE_CA,
-};
-
 export const createChannelSender =
   (clock: Clock): ChannelSender =>
   async (channel, message, stopSignal) => {
@@ -66,8 +49,24 @@ async function sendOnce(
   return CHANNEL_KINDS[channel.kind].send({ url, channel, message, now: clock.now(), connection });
 }
 
-/** Says why a connection has failed, without its address. */
-export function describeConnectionError(error: unknown): string {
+/** Says why a connection has failed, without its address. `peer` is the word for its other end. */
+export function describeConnectionError(error: unknown, peer = 'receiver'): string {
   const { code = 'unknown cause' } = error as NodeJS.ErrnoException;
-  return CAUSES[code] ?? `the connection has failed (${code})`;
+  const privateCa = `the ${peer}'s certificate is not from a known authority. Name a private one with --ca-file`;
+  const causes: Readonly<Record<string, string>> = {
+    ENOTFOUND: 'the name of the host is not known',
+    EAI_AGAIN: 'no name server answers',
+    ECONNREFUSED: 'the host refuses the connection',
+    ECONNRESET: `the ${peer} has closed the connection`,
+    EHOSTUNREACH: 'there is no route to the host',
+    ENETUNREACH: 'there is no route to the host',
+    EPROTO: `the ${peer} does not speak TLS on this port`,
+    CERT_HAS_EXPIRED: `the ${peer}'s certificate has expired`,
+    ERR_TLS_CERT_ALTNAME_INVALID: `the ${peer}'s certificate is for another name`,
+    DEPTH_ZERO_SELF_SIGNED_CERT: privateCa,
+    SELF_SIGNED_CERT_IN_CHAIN: privateCa,
+    UNABLE_TO_GET_ISSUER_CERT_LOCALLY: privateCa,
+    UNABLE_TO_VERIFY_LEAF_SIGNATURE: privateCa,
+  };
+  return causes[code] ?? `the connection has failed (${code})`;
 }

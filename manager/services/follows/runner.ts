@@ -4,6 +4,7 @@ import type { CommitDeployJob, CommitDeployResult } from '../../../model/follow/
 import type { GitRemote } from '../../../model/follow/remote.js';
 import type { GrantHolder } from '../../../proto/rpc/caller.js';
 import type { GitCommit, StackFollow } from '../../../proto/types.js';
+import type { LiveLogs } from './live-logs.js';
 
 export interface DeployKey {
   /** In the format of OpenSSH. */
@@ -20,6 +21,8 @@ export interface SshKeyTools {
 
 /** All methods reject with the reason of `signal` when it is aborted. The `cause` of an error has git's output. */
 export interface FollowRunner extends SshKeyTools {
+  /** Unset if its deploys print nothing before they end. */
+  readonly liveLogs?: LiveLogs;
   /** Returns the id of the branch's head. */
   findHead(follow: StackFollow, signal: AbortSignal): Promise<string>;
   /**

@@ -309,6 +309,16 @@ export const ChannelFields = ({ action, onChange }: FieldsProps<ActionByKind<'ad
         <TextInput placeholder="Optional" value={action.name} onText={(name) => onChange({ ...action, name })} />
       </FormField>
     </div>
+    <FormField
+      label="Deploys of"
+      hint="Stacks, with commas between them. The channel gets their deploys in place of alerts."
+    >
+      <TextInput
+        placeholder="Optional"
+        value={action.deploys ?? ''}
+        onText={(deploys) => onChange({ ...action, deploys })}
+      />
+    </FormField>
   </>
 );
 

@@ -60,13 +60,14 @@ export function Channels() {
 }
 
 function ChannelItem({ channel }: { channel: AlertChannelSummary }) {
-  const { name, kind, state, deliveredAt, failure, failingSince, waiting, lost } = channel;
+  const { name, kind, state, deliveredAt, failure, failingSince, waiting, lost, deployStacks } = channel;
   return (
     <li class="alerts-item">
       <div>
         <div class="row">
           <span class="name">{name}</span>
           <Tag>{RECEIVERS[kind].title}</Tag>
+          {deployStacks.length > 0 && <Tag>Deploys of {deployStacks.join(', ')}</Tag>}
           <StatusBadge {...CHANNEL_STATUSES[state]} />
         </div>
         <p class="soft small">

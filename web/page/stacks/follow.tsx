@@ -6,6 +6,7 @@ import { ActionButton } from '../actions/action-button.js';
 import { Card, DescriptionList } from '../ui/layout.js';
 import { Notice, StatusBadge } from '../ui/status.js';
 import { CopyableCommand, RelativeTime, Sentence } from '../ui/text.js';
+import { FollowLog } from './follow-log.js';
 import { FOLLOW_STATUSES, toFollowAction } from './follow-status.js';
 
 export function StackFollowCard({ follow }: { follow: StackFollowSummary }) {
@@ -58,14 +59,7 @@ export function StackFollowCard({ follow }: { follow: StackFollowSummary }) {
             </div>
           </details>
         )}
-        {log && (
-          <details open={hasFailed}>
-            <summary class="soft small">Log</summary>
-            <pre class="output" role="region" aria-label="Log" tabIndex={0}>
-              {log}
-            </pre>
-          </details>
-        )}
+        {log && <FollowLog log={log} isOpen={hasFailed || state === 'preparing' || state === 'deploying'} />}
         <FollowButtons follow={follow} />
       </div>
     </Card>

@@ -8,6 +8,7 @@ import * as v from 'valibot';
 import { swarmError } from '../../../lib/errors.js';
 import { formatCount } from '../../../lib/format.js';
 import { limits } from '../../../lib/limits.js';
+import { describeChannelMessages } from '../../../model/health/channel-state.js';
 import { makeAlertChannel } from '../../../proto/alert-objects.js';
 import type { AlertChannelSummary, AlertReceiverKind } from '../../protocol/alerts.js';
 import { listChannels } from '../alerts.js';
@@ -43,11 +44,17 @@ export const channelActions: ActionHandlers<'add-channel' | 'test-channel' | 're
       url: urlSchema,
       name: createTextSchema(512),
       receiver: receiverSchema,
+      deploys: v.optional(createTextSchema(limits.page_path_max)),
     }),
-    async prepare({ url: channelUrl, name: channelName, receiver: kind = '' }, context) {
+    async prepare({ url: channelUrl, name: channelName, receiver: kind = '', deploys = '' }, context) {
       if ((await listChannels(context)).some((candidate) => candidate.name === channelName))
         throw swarmError('NAME_CONFLICT', { kind: 'alert channel', name: channelName });
-      const flags = [...(channelName === '' ? [] : ['--name', channelName]), ...(kind === '' ? [] : ['--kind', kind])];
+      const deploy_stacks = deploys.split(',').flatMap((stack) => stack.trim() || []);
+      const flags = [
+        ...(channelName === '' ? [] : ['--name', channelName]),
+        ...(kind === '' ? [] : ['--kind', kind]),
+        ...deploy_stacks.flatMap((stack) => ['--deploys', stack]),
+      ];
       const effects = [
         { kind: 'start', text: 'sends a test message, and stores the channel only if that arrives' } as const,
       ];
@@ -62,13 +69,20 @@ export const channelActions: ActionHandlers<'add-channel' | 'test-channel' | 're
           notes: ['the URL is stored as a secret, and is never shown again. The command prompts for it'],
         }),
         async run() {
-          const request = { url: channelUrl, name: channelName, kind, signing_secret: '', ca_certificate: '' };
+          const request = {
+            url: channelUrl,
+            name: channelName,
+            kind,
+            signing_secret: '',
+            ca_certificate: '',
+            deploy_stacks,
+          };
           const { channel, signing_secret: secret } = await context.cluster.addAlertChannel(request, context.call);
           const { spec } = makeAlertChannel(channel ?? {});
           const text =
             spec.kind === 'deadman'
               ? `the first ping was delivered. The leader now sends one to ${spec.name} every minute`
-              : `a test message was delivered. Alerts now go to channel ${spec.name}`;
+              : `a test message was delivered. Channel ${spec.name} now gets ${describeChannelMessages(spec)}`;
           return { text, ...(secret !== '' && { secret }) };
         },
       };
@@ -97,8 +111,8 @@ export const channelActions: ActionHandlers<'add-channel' | 'test-channel' | 're
     async prepare({ channel: ref }, context) {
       const channels = await listChannels(context);
       const { kind, waiting } = requireChannel(channels, ref);
-      const isLastAlertChannel =
-        kind !== 'deadman' && channels.every((candidate) => candidate.name === ref || candidate.kind === 'deadman');
+      const forAlerts = channels.filter((channel) => channel.kind !== 'deadman' && channel.deployStacks.length === 0);
+      const isLastAlertChannel = forAlerts.length === 1 && forAlerts[0]?.name === ref;
       return {
         plan: createPlan(formatSwarmCommand('alert', 'rm', ref), [kind, isLastAlertChannel], {
           changes: [createChange('remove', 'channel', ref, { why: kind === ref ? '' : kind })],

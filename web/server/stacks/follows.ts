@@ -1,12 +1,20 @@
 /** Tells the web UI which git branches stacks follow, as `swarm stack follow` does. */
 import * as v from 'valibot';
 import { computeKeyFingerprint } from '../../../model/follow/remote.js';
-import { describeFollowState, getFollowDetails, getFollowState } from '../../../model/follow/state.js';
+import {
+  describeFollowState,
+  getFollowDetails,
+  getFollowState,
+  isAttemptInProgress,
+} from '../../../model/follow/state.js';
 import { formatCommitId } from '../../../model/revision/commit.js';
 import type { GitCommit, StackFollow } from '../../../proto/types.js';
-import { fetchStackFollows } from '../../../client/stack/follows.js';
+import { fetchLiveLog, fetchStackFollows } from '../../../client/stack/follows.js';
 import type { FollowCalls, GitCommitSummary, StackFollowSummary } from '../../protocol/follows.js';
 import { defineLiveQuery, type CallHandlerMap } from '../call-handler.js';
+import type { WebUiCallContext } from '../context.js';
+
+const LIVE_LINES_SHOWN = 200;
 
 export const followHandlers: CallHandlerMap<FollowCalls> = {
   // The mirror does not have these records, so a change shows only with the next interval.
@@ -14,13 +22,24 @@ export const followHandlers: CallHandlerMap<FollowCalls> = {
     'view',
     v.object({ stack: v.pipe(v.string(), v.maxLength(512)) }),
     async ({ stack }, context) =>
-      (await fetchStackFollows(context, stack)).map((follow) => ({
-        ...toFollowSummary(follow),
-        ...(stack === '' && { log: '' }),
-      })),
+      Promise.all(
+        (await fetchStackFollows(context, stack)).map(async (follow) => ({
+          ...toFollowSummary(follow),
+          log: stack === '' ? '' : await fetchLog(context, follow),
+        })),
+      ),
     { minMs: 500, maxMs: 1_500 },
   ),
 };
+
+/** A deploy's log is stored only when it has ended. */
+async function fetchLog(context: WebUiCallContext, follow: StackFollow): Promise<string> {
+  const { id: stack, attempt } = follow;
+  const { log } = getFollowDetails(follow);
+  if (log !== '' || !attempt || !isAttemptInProgress(attempt)) return log;
+  const { lines } = await fetchLiveLog(context, { stack, attempt_id: attempt.id, from: 0, tail: LIVE_LINES_SHOWN });
+  return lines.join('\n');
+}
 
 export const toCommitSummary = (commit: GitCommit): GitCommitSummary => ({
   id: formatCommitId(commit),

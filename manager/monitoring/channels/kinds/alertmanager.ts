@@ -18,6 +18,7 @@ const ALERT_LIFETIMES: Readonly<Record<ChannelMessage['kind'], Millis>> = {
   firing: 3_600_000,
   test: 120_000,
   resolved: 0,
+  deploy: 0, // it takes none
 };
 
 export const alertmanager: ChannelDriver = {

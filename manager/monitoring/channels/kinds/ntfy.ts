@@ -1,5 +1,6 @@
 /** Sends alerts as push notifications through an ntfy server. The channel's URL ends with the topic. */
 import { truncateToBytes } from '../../../../lib/truncate.js';
+import { DEPLOY_RULES } from '../deploy-results.js';
 import { HTTP_PROTOCOLS, sendHttpRequest } from '../http.js';
 import { toSingleLine } from '../messages.js';
 import type { ChannelDriver, ChannelMessage } from '../types.js';
@@ -31,7 +32,8 @@ export const ntfy: ChannelDriver = {
 };
 
 /** Apps show these tags as emoji. Priority 3 is the default, and 5 the highest. */
-function getPriorityAndTags({ kind, severity }: ChannelMessage): { priority: number; tags: string[] } {
+function getPriorityAndTags({ kind, rule, severity }: ChannelMessage): { priority: number; tags: string[] } {
+  if (kind === 'deploy' && rule !== DEPLOY_RULES.succeeded) return { priority: 3, tags: ['warning'] };
   if (kind !== 'firing') return { priority: 3, tags: ['white_check_mark'] };
   return severity === 'critical' ? { priority: 5, tags: ['rotating_light'] } : { priority: 4, tags: ['warning'] };
 }

@@ -7,6 +7,7 @@ export interface AddAlertChannelRequestInput {
   'name'?: (string);
   'signing_secret'?: (string);
   'ca_certificate'?: (string);
+  'deploy_stacks'?: (string)[];
 }
 
 export interface AddAlertChannelRequest {
@@ -15,4 +16,5 @@ export interface AddAlertChannelRequest {
   'name': (string);
   'signing_secret': (string);
   'ca_certificate': (string);
+  'deploy_stacks': (string)[];
 }

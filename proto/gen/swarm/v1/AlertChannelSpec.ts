@@ -40,6 +40,7 @@ export interface AlertChannelSpecInput {
   'url'?: (string);
   'signing_secret'?: (string);
   'ca_certificate'?: (string);
+  'deploy_stacks'?: (string)[];
 }
 
 export interface AlertChannelSpec {
@@ -48,4 +49,5 @@ export interface AlertChannelSpec {
   'url': (string);
   'signing_secret': (string);
   'ca_certificate': (string);
+  'deploy_stacks': (string)[];
 }

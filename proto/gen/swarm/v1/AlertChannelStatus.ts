@@ -10,6 +10,7 @@ export interface AlertChannelStatusInput {
   'stopped'?: (boolean);
   'lost'?: (number | string | Long);
   'firing'?: (_swarm_v1_NoticeInput)[];
+  'known_deploys'?: (string)[];
 }
 
 export interface AlertChannelStatus {
@@ -19,4 +20,5 @@ export interface AlertChannelStatus {
   'stopped': (boolean);
   'lost': (number);
   'firing': (_swarm_v1_Notice)[];
+  'known_deploys': (string)[];
 }

@@ -130,6 +130,8 @@ import type { PurgeLogsRequestInput as _swarm_v1_PurgeLogsRequestInput, PurgeLog
 import type { PurgeLogsResponseInput as _swarm_v1_PurgeLogsResponseInput, PurgeLogsResponse as _swarm_v1_PurgeLogsResponse } from '../../swarm/v1/PurgeLogsResponse.js';
 import type { PurgeStackRequestInput as _swarm_v1_PurgeStackRequestInput, PurgeStackRequest as _swarm_v1_PurgeStackRequest } from '../../swarm/v1/PurgeStackRequest.js';
 import type { PurgeStackResponseInput as _swarm_v1_PurgeStackResponseInput, PurgeStackResponse as _swarm_v1_PurgeStackResponse } from '../../swarm/v1/PurgeStackResponse.js';
+import type { ReadFollowLogRequestInput as _swarm_v1_ReadFollowLogRequestInput, ReadFollowLogRequest as _swarm_v1_ReadFollowLogRequest } from '../../swarm/v1/ReadFollowLogRequest.js';
+import type { ReadFollowLogResponseInput as _swarm_v1_ReadFollowLogResponseInput, ReadFollowLogResponse as _swarm_v1_ReadFollowLogResponse } from '../../swarm/v1/ReadFollowLogResponse.js';
 import type { RebalanceRequestInput as _swarm_v1_RebalanceRequestInput, RebalanceRequest as _swarm_v1_RebalanceRequest } from '../../swarm/v1/RebalanceRequest.js';
 import type { RebalanceResponseInput as _swarm_v1_RebalanceResponseInput, RebalanceResponse as _swarm_v1_RebalanceResponse } from '../../swarm/v1/RebalanceResponse.js';
 import type { RecoverObjectsRequestInput as _swarm_v1_RecoverObjectsRequestInput, RecoverObjectsRequest as _swarm_v1_RecoverObjectsRequest } from '../../swarm/v1/RecoverObjectsRequest.js';
@@ -994,6 +996,15 @@ export interface ControlClient extends grpc.Client {
   purgeStack(argument: _swarm_v1_PurgeStackRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_PurgeStackResponse>): grpc.ClientUnaryCall;
   purgeStack(argument: _swarm_v1_PurgeStackRequestInput, callback: grpc.requestCallback<_swarm_v1_PurgeStackResponse>): grpc.ClientUnaryCall;
   
+  ReadFollowLog(argument: _swarm_v1_ReadFollowLogRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ReadFollowLogResponse>): grpc.ClientUnaryCall;
+  ReadFollowLog(argument: _swarm_v1_ReadFollowLogRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_ReadFollowLogResponse>): grpc.ClientUnaryCall;
+  ReadFollowLog(argument: _swarm_v1_ReadFollowLogRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ReadFollowLogResponse>): grpc.ClientUnaryCall;
+  ReadFollowLog(argument: _swarm_v1_ReadFollowLogRequestInput, callback: grpc.requestCallback<_swarm_v1_ReadFollowLogResponse>): grpc.ClientUnaryCall;
+  readFollowLog(argument: _swarm_v1_ReadFollowLogRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ReadFollowLogResponse>): grpc.ClientUnaryCall;
+  readFollowLog(argument: _swarm_v1_ReadFollowLogRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_ReadFollowLogResponse>): grpc.ClientUnaryCall;
+  readFollowLog(argument: _swarm_v1_ReadFollowLogRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ReadFollowLogResponse>): grpc.ClientUnaryCall;
+  readFollowLog(argument: _swarm_v1_ReadFollowLogRequestInput, callback: grpc.requestCallback<_swarm_v1_ReadFollowLogResponse>): grpc.ClientUnaryCall;
+  
   Rebalance(argument: _swarm_v1_RebalanceRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RebalanceResponse>): grpc.ClientUnaryCall;
   Rebalance(argument: _swarm_v1_RebalanceRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_RebalanceResponse>): grpc.ClientUnaryCall;
   Rebalance(argument: _swarm_v1_RebalanceRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RebalanceResponse>): grpc.ClientUnaryCall;
@@ -1538,6 +1549,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   PurgeStack: grpc.handleUnaryCall<_swarm_v1_PurgeStackRequest, _swarm_v1_PurgeStackResponseInput>;
   
+  ReadFollowLog: grpc.handleUnaryCall<_swarm_v1_ReadFollowLogRequest, _swarm_v1_ReadFollowLogResponseInput>;
+  
   Rebalance: grpc.handleUnaryCall<_swarm_v1_RebalanceRequest, _swarm_v1_RebalanceResponseInput>;
   
   RecoverObjects: grpc.handleUnaryCall<_swarm_v1_RecoverObjectsRequest, _swarm_v1_RecoverObjectsResponseInput>;
@@ -1719,6 +1732,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   PromoteStandby: MethodDefinition<_swarm_v1_PromoteStandbyRequestInput, _swarm_v1_VolumeInput, _swarm_v1_PromoteStandbyRequest, _swarm_v1_Volume>
   PurgeLogs: MethodDefinition<_swarm_v1_PurgeLogsRequestInput, _swarm_v1_PurgeLogsResponseInput, _swarm_v1_PurgeLogsRequest, _swarm_v1_PurgeLogsResponse>
   PurgeStack: MethodDefinition<_swarm_v1_PurgeStackRequestInput, _swarm_v1_PurgeStackResponseInput, _swarm_v1_PurgeStackRequest, _swarm_v1_PurgeStackResponse>
+  ReadFollowLog: MethodDefinition<_swarm_v1_ReadFollowLogRequestInput, _swarm_v1_ReadFollowLogResponseInput, _swarm_v1_ReadFollowLogRequest, _swarm_v1_ReadFollowLogResponse>
   Rebalance: MethodDefinition<_swarm_v1_RebalanceRequestInput, _swarm_v1_RebalanceResponseInput, _swarm_v1_RebalanceRequest, _swarm_v1_RebalanceResponse>
   RecoverObjects: MethodDefinition<_swarm_v1_RecoverObjectsRequestInput, _swarm_v1_RecoverObjectsResponseInput, _swarm_v1_RecoverObjectsRequest, _swarm_v1_RecoverObjectsResponse>
   RemoveAlertChannel: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_RemoveAlertChannelResponseInput, _swarm_v1_GetRequest, _swarm_v1_RemoveAlertChannelResponse>

@@ -29,6 +29,7 @@ export interface FollowSpecInput {
   'build_node'?: (string);
   'interval'?: (number | string | Long);
   'ca_certificate'?: (string);
+  'web_url'?: (string);
 }
 
 export interface FollowSpec {
@@ -43,4 +44,5 @@ export interface FollowSpec {
   'build_node': (string);
   'interval': (number);
   'ca_certificate': (string);
+  'web_url': (string);
 }

@@ -8,6 +8,7 @@ import type { SeverityInput as _swarm_v1_SeverityInput, Severity as _swarm_v1_Se
 export const _swarm_v1_Notice_Kind = {
   firing: 'firing',
   resolved: 'resolved',
+  deploy: 'deploy',
 } as const;
 
 export type _swarm_v1_Notice_KindInput =
@@ -15,6 +16,8 @@ export type _swarm_v1_Notice_KindInput =
   | 0
   | 'resolved'
   | 1
+  | 'deploy'
+  | 2
 
 export type _swarm_v1_Notice_Kind = typeof _swarm_v1_Notice_Kind[keyof typeof _swarm_v1_Notice_Kind]
 

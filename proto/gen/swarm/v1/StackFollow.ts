@@ -7,6 +7,7 @@ import type { FollowPauseInput as _swarm_v1_FollowPauseInput, FollowPause as _sw
 import type { FollowAttemptInput as _swarm_v1_FollowAttemptInput, FollowAttempt as _swarm_v1_FollowAttempt } from '../../swarm/v1/FollowAttempt.js';
 import type { FollowApprovalInput as _swarm_v1_FollowApprovalInput, FollowApproval as _swarm_v1_FollowApproval } from '../../swarm/v1/FollowApproval.js';
 import type { FetchFailureInput as _swarm_v1_FetchFailureInput, FetchFailure as _swarm_v1_FetchFailure } from '../../swarm/v1/FetchFailure.js';
+import type { CommitStatusQueueInput as _swarm_v1_CommitStatusQueueInput, CommitStatusQueue as _swarm_v1_CommitStatusQueue } from '../../swarm/v1/CommitStatusQueue.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface StackFollowInput {
@@ -28,6 +29,7 @@ export interface StackFollowInput {
   'checks_requested'?: (number | string | Long);
   'checks_done'?: (number | string | Long);
   'epoch'?: (string);
+  'status_queue'?: (_swarm_v1_CommitStatusQueueInput | null);
 }
 
 export interface StackFollow {
@@ -49,4 +51,5 @@ export interface StackFollow {
   'checks_requested': (number);
   'checks_done': (number);
   'epoch': (string);
+  'status_queue': (_swarm_v1_CommitStatusQueue | null);
 }
