@@ -34,6 +34,7 @@ export interface DeployClientOptions extends ProgramHost, DeployClientApis {
   cacheFolder: string;
   caller: Caller;
   connectToBuilder: () => Promise<Duplex>;
+  onOutput: (text: string) => void;
   /** By registry, encoded as in `PullOptions`. */
   registryLogins: Readonly<Record<string, string>>;
 }
@@ -69,10 +70,8 @@ export async function runDeployClient(
       XDG_CACHE_HOME: options.cacheFolder,
     };
     const argv = [...options.swarm, 'stack', DEPLOY_COMMIT_COMMAND, '--format', 'json'];
-    const input = JSON.stringify(job);
-    return toOutcome(
-      await runProgram(options, argv, { cwd: job.checkout, env, input, timeout: limits.follow_deploy_ms, signal }),
-    );
+    const settings = { cwd: job.checkout, env, input: JSON.stringify(job), onStderr: options.onOutput };
+    return toOutcome(await runProgram(options, argv, { ...settings, timeout: limits.follow_deploy_ms, signal }));
   } finally {
     for (const server of servers.values()) server.close();
     for (const socket of connections) socket.destroy();

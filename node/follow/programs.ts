@@ -23,6 +23,8 @@ export interface ProgramOptions {
   fileBytesMax?: number;
   /** The program is ended when it prints more than this to stdout. Default: 1 MiB. */
   outputBytesMax?: number;
+  /** Called with each piece that the program prints to stderr. */
+  onStderr?: (text: string) => void;
   timeout: Millis;
   signal: AbortSignal;
 }
@@ -89,6 +91,7 @@ export function runProgram(
       else result.stdout += text;
     });
     child.stderr.setEncoding('utf8').on('data', (text: string) => {
+      options.onStderr?.(text);
       result.stderr = keepLastBytes(result.stderr + text, limits.follow_log_bytes_max);
     });
     child.stdin.on('error', () => undefined).end(input); // it may exit without reading

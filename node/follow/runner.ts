@@ -7,6 +7,7 @@ import { detectBuildKit, type BuildKitClient } from '../../host/buildkit.js';
 import { getErrorMessage } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
+import { LiveLogs } from '../../manager/services/follows/live-logs.js';
 import type { CommitCheckout, DeployKey, FollowRunner } from '../../manager/services/follows/runner.js';
 import type { GitRemote } from '../../model/follow/remote.js';
 import type { StackFollow } from '../../proto/types.js';
@@ -45,6 +46,7 @@ export function createFollowRunner(options: SwarmdOptions, apis: DeployClientApi
 }
 
 export class HostFollowRunner implements FollowRunner {
+  readonly liveLogs = new LiveLogs();
   readonly #options: HostFollowRunnerOptions;
 
   constructor(options: HostFollowRunnerOptions) {
@@ -89,6 +91,7 @@ export class HostFollowRunner implements FollowRunner {
           const client = {
             ...{ ...options, privateFolder, temporaryFolder: folder, cacheFolder: join(checkouts, '.cache') },
             caller: { kind: 'user', holder } as const,
+            onOutput: this.liveLogs.begin(follow.id, holder.followAttempt?.attemptId ?? ''),
             registryLogins: follow.credentials?.registry_logins ?? {},
             connectToBuilder: () => {
               onBuild();
