@@ -48,8 +48,12 @@ const createOptions = (): Option[] => [
   ),
   new Option('--build-node <node>', 'The node that builds images (default: the leader)'),
   new Option('--interval <duration>', 'Time between polls (default 1m)'),
-  new Option('--token-file <file>', 'HTTPS: file with an access token, or - for stdin'),
-  new Option('--ca-file <file>', "HTTPS: CA certificate, if the server's certificate is from a private CA"),
+  new Option('--token-file <file>', 'File with an access token, for HTTPS and for commit statuses, or - for stdin'),
+  new Option('--ca-file <file>', "CA certificate, if the server's certificate is from a private CA"),
+  new Option(
+    '--web-url <url>',
+    'SSH: where the same host serves its pages, for commit statuses (default https://HOST)',
+  ),
   new Option('--host-key <fingerprint>', "SSH: pin the server's key only if it has this fingerprint (SHA256:...)"),
   new Option(
     '--registry-auth <registry>',

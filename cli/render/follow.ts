@@ -10,6 +10,7 @@ import {
   getFollowDetails,
   getFollowState,
 } from '../../model/follow/state.js';
+import { describeStatusQueue } from '../../model/follow/status-queue.js';
 import { formatCommitId } from '../../model/revision/commit.js';
 import type { StackFollow } from '../../proto/types.js';
 import { joinLines } from './escape.js';
@@ -49,6 +50,7 @@ export function renderFollow(follow: StackFollow, now: Millis): string {
     'Host key': describeHostKey(follow),
     'Deploy key': follow.deploy_key,
     Token: follow.has_token ? 'stored' : '',
+    Statuses: describeStatusQueue(follow),
     Logins: follow.registries.join(', '),
   };
   const advice: Partial<Record<typeof state, string>> = {
@@ -91,6 +93,7 @@ export function toFollowJson(follow: StackFollow): object {
     deploy_key: follow.deploy_key,
     host_key: follow.host_key && computeKeyFingerprint(follow.host_key),
     has_token: follow.has_token,
+    statuses: describeStatusQueue(follow),
     registries: follow.registries,
   };
 }

@@ -6,6 +6,7 @@ import { formatDuration } from '../../lib/units.js';
 import type { FollowSpec } from '../../proto/types.js';
 import { validateGrantScope } from '../access/grants.js';
 import { parseGitRemote } from './remote.js';
+import { normalizeWebUrl } from './web-address.js';
 
 export const DEFAULT_BRANCH = 'main';
 const NANOS_PER_MILLI = 1e6;
@@ -16,16 +17,15 @@ const createFieldError = (field: string, value: string, expected: string): Error
 /** Returns the settings with their defaults, and with paths in one spelling. Throws INVALID_FIELD or USAGE. */
 export function normalizeFollowSpec(stack: string, spec: FollowSpec): FollowSpec {
   const url = spec.url.trim().replace(/^\w+:\/\//, (scheme) => scheme.toLowerCase());
-  const { protocol } = parseGitRemote(url);
+  parseGitRemote(url);
   validateGrantScope({ role: spec.role, stacks: spec.role === 'deploy' ? [stack] : [], shared: spec.shared });
-  if (spec.ca_certificate !== '' && protocol !== 'https')
-    throw swarmError('USAGE', { why: 'a certificate authority is only for a repository with https://' });
   if (spec.ca_certificate !== '' && !spec.ca_certificate.includes('-----BEGIN CERTIFICATE-----'))
     throw swarmError('USAGE', { why: 'the certificate authority must be a certificate in PEM format' });
   const folder = normalizePath('folder', '', spec.folder.trim()).replace(/^\.$/, '');
   return {
     ...spec,
     url,
+    web_url: normalizeWebUrl({ url, web_url: spec.web_url }),
     branch: normalizeBranch(spec.branch),
     folder,
     compose_files: spec.compose_files.map((path) => normalizePath('Compose file', folder, path)),

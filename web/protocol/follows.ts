@@ -13,6 +13,8 @@ export interface FollowFormSettings {
   composeFiles: string;
   /** "": the leader. */
   buildNode: string;
+  /** With SSH: where the server has its pages. "": at its host, on the usual port. */
+  webUrl: string;
   /** Whether a commit has the rights of an administrator, instead of those of the role `deploy`. */
   isAdmin: boolean;
 }
@@ -33,6 +35,8 @@ export interface StackFollowSummary {
   /** The reason of a failure, or the question for which the commit waits. */
   message: string;
   log: string;
+  /** Whether the commits' statuses arrive at the git server, or why not. */
+  statuses: string;
   /** The last commit that was tried. `revision` is 0 if it has none. */
   attempt?: { commit: GitCommitSummary; fullId: string; startedAt: string; revision: number };
   /** Set if the repository is reached by SSH. */

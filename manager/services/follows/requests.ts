@@ -8,6 +8,7 @@ import type { ClusterCall } from '../../../model/cluster-api.js';
 import { computeKeyFingerprint, isSameServer, parseGitRemote, type GitRemote } from '../../../model/follow/remote.js';
 import { normalizeFollowSpec } from '../../../model/follow/spec.js';
 import { isAttemptInProgress } from '../../../model/follow/state.js';
+import { findWebAddress } from '../../../model/follow/web-address.js';
 import { validateStackName } from '../../../model/stack/name.js';
 import { makeStackFollow } from '../../../proto/follow-objects.js';
 import type { ControlStackFollowRequest } from '../../../proto/gen/swarm/v1/ControlStackFollowRequest.js';
@@ -98,7 +99,8 @@ export class FollowApi {
     const remote = parseGitRemote(spec.url);
     validateCredentials(request, remote);
     const forSameServer = stored && isSameServer(parseGitRemote(stored.spec.url), remote) ? stored : undefined;
-    const token = request.token.trim() || (forSameServer?.credentials?.token ?? '');
+    const keepsToken = forSameServer && findWebAddress(forSameServer.spec).origin === findWebAddress(spec).origin;
+    const token = request.token.trim() || (keepsToken ? (forSameServer.credentials?.token ?? '') : '');
     const logins = Object.entries({ ...stored?.credentials?.registry_logins, ...request.registry_logins }).filter(
       ([, login]) => login !== '',
     );
@@ -151,8 +153,6 @@ function requireFollow(view: StoreView, stack: string): StackFollow {
 }
 
 function validateCredentials({ token, host_key_fingerprint }: FollowStackRequest, { protocol }: GitRemote): void {
-  if (token !== '' && protocol !== 'https')
-    throw swarmError('USAGE', { why: 'a token is only for a repository with https://. SSH uses a deploy key' });
   if (host_key_fingerprint !== '' && protocol !== 'ssh')
     throw swarmError('USAGE', { why: 'a host key is only for a repository that is reached by SSH' });
   if (/[\s\p{Cc}]/u.test(token.trim())) throw fieldError('token', '(hidden)', 'one word');

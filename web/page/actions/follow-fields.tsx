@@ -7,7 +7,9 @@ import { FormField } from '../ui/layout.js';
 import { Checkbox, TextInput, type FieldsProps } from './fields.js';
 
 type FollowAction = ActionByKind<'follow-stack'>;
-type TextKey = 'stack' | 'url' | 'branch' | 'folder' | 'composeFiles' | 'hostFingerprint';
+type TextKey = 'stack' | 'branch' | 'folder' | 'composeFiles' | 'hostFingerprint' | 'webUrl';
+
+const isHttps = (url: string): boolean => /^\s*https:/i.test(url);
 
 export function FollowFields({ action, onChange }: FieldsProps<FollowAction>) {
   const [{ stack: givenStack, url: givenUrl }] = useState(action);
@@ -15,7 +17,12 @@ export function FollowFields({ action, onChange }: FieldsProps<FollowAction>) {
     value: action[key],
     onText: (text: string) => onChange({ ...action, [key]: text }),
   });
-  const usesHttps = /^\s*https:/i.test(action.url);
+  const usesHttps = isHttps(action.url);
+  // A token that was typed for one address must not go to the next unnoticed.
+  const setUrl = (url: string) => onChange({ ...action, url, token: usesHttps && !isHttps(url) ? '' : action.token });
+  const tokenHint = usesHttps
+    ? 'A private repository needs one. If it may write statuses, each commit shows its result.'
+    : 'Optional. With one that may write statuses, each commit shows its result.';
   const nodeNames = new Set([...nodes.list().map(({ name }) => name), action.buildNode].filter(Boolean));
   return (
     <>
@@ -24,31 +31,26 @@ export function FollowFields({ action, onChange }: FieldsProps<FollowAction>) {
           <TextInput autofocus placeholder="shop" {...bind('stack')} />
         </FormField>
       )}
-      <FormField label="Repository" hint="With SSH, you get a deploy key. With https://, you can give a token.">
+      <FormField label="Repository" hint="With SSH, you get a deploy key. With https://, a token reads it.">
         <TextInput
           class="code"
           autofocus={givenStack !== ''}
           placeholder="git@example.com:acme/shop.git"
-          {...bind('url')}
+          value={action.url}
+          onText={setUrl}
         />
       </FormField>
-      {usesHttps && (
-        <FormField
-          label="Token"
-          hint={
-            givenUrl === ''
-              ? 'It only needs to read. A public repository needs none.'
-              : 'If empty, the token for this server stays.'
-          }
-        >
-          <input
-            type="password"
-            autocomplete="new-password"
-            value={action.token}
-            onInput={({ currentTarget }) => onChange({ ...action, token: currentTarget.value })}
-          />
-        </FormField>
-      )}
+      <FormField
+        label="Token"
+        hint={givenUrl === '' ? tokenHint : `${tokenHint} If empty, the token for this server stays.`}
+      >
+        <input
+          type="password"
+          autocomplete="new-password"
+          value={action.token}
+          onInput={({ currentTarget }) => onChange({ ...action, token: currentTarget.value })}
+        />
+      </FormField>
       <div class="action-pair">
         <FormField label="Branch">
           <TextInput placeholder="main" {...bind('branch')} />
@@ -77,6 +79,11 @@ export function FollowFields({ action, onChange }: FieldsProps<FollowAction>) {
           {!usesHttps && (
             <FormField label="Host key" hint="Accept only this fingerprint of the server. It replaces a pinned one.">
               <TextInput class="code" placeholder="SHA256:…" {...bind('hostFingerprint')} />
+            </FormField>
+          )}
+          {!usesHttps && (
+            <FormField label="Web address" hint="For commit statuses, if the server's pages have another port or path.">
+              <TextInput class="code" placeholder="https://example.com:3000" {...bind('webUrl')} />
             </FormField>
           )}
           <Checkbox checked={action.isAdmin} onCheck={(isAdmin) => onChange({ ...action, isAdmin })}>

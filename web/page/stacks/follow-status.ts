@@ -19,7 +19,7 @@ export const FOLLOW_STATUSES: Readonly<Record<StackFollowSummary['state'], Displ
 /** The health rules whose problems the card of a followed stack shows, with buttons in place of commands. */
 export const FOLLOW_RULES: readonly string[] = ['commit_failed', 'commit_awaits_consent', 'branch_unreachable'];
 
-const NO_SETTINGS = { url: '', branch: '', folder: '', composeFiles: '', buildNode: '', isAdmin: false };
+const NO_SETTINGS = { url: '', branch: '', folder: '', composeFiles: '', buildNode: '', webUrl: '', isAdmin: false };
 
 /** With the `stack` "", the form asks for the name. */
 export const toFollowAction = (

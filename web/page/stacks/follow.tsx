@@ -47,6 +47,7 @@ export function StackFollowCard({ follow }: { follow: StackFollowSummary }) {
                 </>
               ),
             ],
+            ['Commit statuses', <Sentence key="statuses" text={follow.statuses} />],
             ['Host key', ssh && <code>{ssh.hostFingerprint}</code>],
           ]}
         />

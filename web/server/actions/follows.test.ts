@@ -9,7 +9,14 @@ import { pageOn } from '../testing/twins.js';
 
 const FORM: ActionByKind<'follow-stack'> = {
   ...{ kind: 'follow-stack', stack: ' shop ', url: 'https://git.test/shop.git', branch: '', folder: 'app/' },
-  ...{ composeFiles: 'a.yml, b.yml,', buildNode: '', isAdmin: false, token: ' t0ken\n', hostFingerprint: 'left over' },
+  ...{
+    composeFiles: 'a.yml, b.yml,',
+    buildNode: '',
+    webUrl: '',
+    isAdmin: false,
+    token: ' t0ken\n',
+    hostFingerprint: 'left over',
+  },
 };
 
 test('follow: the form stores a token that no answer has, and a change keeps it with the other settings', async (t) => {

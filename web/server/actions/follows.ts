@@ -40,7 +40,13 @@ export const followActions: ActionHandlers<'follow-stack' | 'control-follow' | '
     schema: v.object({
       kind: v.literal('follow-stack'),
       ...{ stack: textSchema, url: textSchema, branch: textSchema, folder: textSchema, composeFiles: textSchema },
-      ...{ buildNode: textSchema, isAdmin: v.boolean(), token: tokenSchema, hostFingerprint: textSchema },
+      ...{
+        buildNode: textSchema,
+        webUrl: textSchema,
+        isAdmin: v.boolean(),
+        token: tokenSchema,
+        hostFingerprint: textSchema,
+      },
     }),
     prepare: prepareFollow,
   },
@@ -143,12 +149,12 @@ function buildFollowRequest(action: ActionByKind<'follow-stack'>, stored: StackF
     compose_files: composeFiles.split(',').flatMap((path) => path.trim() || []),
     role: isAdmin ? 'admin' : 'deploy',
     ...(isAdmin && { shared: [] }),
-    ...(usesSsh && { ca_certificate: '' }),
+    web_url: usesSsh ? action.webUrl : '',
   };
   return {
     stack,
     spec: makeStackFollow({ spec }).spec,
-    token: usesSsh ? '' : action.token,
+    token: action.token,
     host_key_fingerprint: usesSsh ? action.hostFingerprint : '',
     registry_logins: {},
     dry_run: false,
@@ -169,6 +175,7 @@ function formatFollowCommand({ id, spec, host_key }: StackFollow, { token }: Fol
     ...(spec.interval === millisToNanos(limits.follow_interval_ms)
       ? []
       : ['--interval', formatDuration(spec.interval)]),
+    ...repeat('--web-url', [spec.web_url]),
     ...(spec.ca_certificate === '' ? [] : ['--ca-file', 'FILE']),
     ...(spec.role === 'admin' ? ['--role', 'admin'] : []),
     ...(token === '' ? [] : ['--token-file', '-']),

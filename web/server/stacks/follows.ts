@@ -7,6 +7,7 @@ import {
   getFollowState,
   isAttemptInProgress,
 } from '../../../model/follow/state.js';
+import { describeStatusQueue } from '../../../model/follow/status-queue.js';
 import { formatCommitId } from '../../../model/revision/commit.js';
 import type { GitCommit, StackFollow } from '../../../proto/types.js';
 import { fetchLiveLog, fetchStackFollows } from '../../../client/stack/follows.js';
@@ -57,11 +58,13 @@ function toFollowSummary(follow: StackFollow): StackFollowSummary {
       folder: spec.folder,
       composeFiles: spec.compose_files.join(', '),
       buildNode: spec.build_node,
+      webUrl: spec.web_url,
       isAdmin: spec.role === 'admin',
     },
     state: getFollowState(follow),
     text: describeFollowState(follow),
     ...getFollowDetails(follow),
+    statuses: describeStatusQueue(follow),
     ...(attempt && {
       attempt: {
         commit: toCommitSummary(attempt.commit),
