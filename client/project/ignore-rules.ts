@@ -3,16 +3,16 @@
  * files a deploy sends to the cluster. All paths are absolute.
  */
 import ignore, { type Ignore } from 'ignore';
-import { existsSync, lstatSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
+import { parseSwarmIgnore, SWARM_IGNORE_FILE, testIgnoreRules } from '../../lib/swarm-ignore.js';
 import { trySystemCall } from '../../lib/system-errors.js';
 import { getSubpath } from '../../stackfiles/project-files/paths.js';
-import type { Io } from '../app.js';
+import type { ProjectFileSystem } from './file-system.js';
 
-/** These files change without an edit by the user, and each change would restart tasks. */
-const ALWAYS_IGNORED = ['.git', '.DS_Store'];
+export type IgnoreVerdicts = Pick<IgnoreRules, 'isExcluded' | 'isIncluded' | 'isIgnoredByGit'>;
 
 export class IgnoreRules {
+  readonly #fs: ProjectFileSystem;
   readonly #projectFolder: string;
   readonly #swarmRules: Ignore;
   /** The rules of each folder's `.gitignore`. */
@@ -21,13 +21,12 @@ export class IgnoreRules {
   readonly #ignoredAncestorByFolder = new Map<string, string | undefined>();
   #repositoryRoot: string;
 
-  constructor(io: Pick<Io, 'readFile'>, folder: string) {
-    const file = join(folder, '.swarmignore');
+  constructor(fs: ProjectFileSystem, folder: string, readText: (path: string) => string) {
+    const file = join(folder, SWARM_IGNORE_FILE);
+    this.#fs = fs;
     this.#projectFolder = folder;
-    this.#swarmRules = ignore({ ignoreCase: false })
-      .add(ALWAYS_IGNORED)
-      .add(existsSync(file) ? io.readFile(file) : '');
-    this.#repositoryRoot = listAncestors(folder).find((ancestor) => existsSync(join(ancestor, '.git'))) ?? folder;
+    this.#swarmRules = parseSwarmIgnore(fs.exists(file) ? readText(file) : '');
+    this.#repositoryRoot = listAncestors(folder).find((ancestor) => fs.exists(join(ancestor, '.git'))) ?? folder;
     // If the repository ignores the whole project, as a dotfiles repository does, the project is not part of that
     // repository.
     if (this.#findGitIgnoredAncestor(folder, true) !== undefined) this.#repositoryRoot = folder;
@@ -52,7 +51,11 @@ export class IgnoreRules {
 
   /** Patterns are relative to the project's folder. A path outside that folder is matched without its leading "../". */
   #testSwarmRules(absolute: string, isFolder: boolean): ReturnType<Ignore['test']> {
-    return testRules(this.#swarmRules, relative(this.#projectFolder, absolute).replace(/^(\.\.(\/|$))+/, ''), isFolder);
+    return testIgnoreRules(
+      this.#swarmRules,
+      relative(this.#projectFolder, absolute).replace(/^(\.\.(\/|$))+/, ''),
+      isFolder,
+    );
   }
 
   /**
@@ -67,7 +70,7 @@ export class IgnoreRules {
     const ignoredAncestor = this.#ignoredAncestorByFolder.get(parent);
     if (ignoredAncestor !== undefined) return ignoredAncestor;
     for (const folder of listAncestors(parent, this.#repositoryRoot)) {
-      const { ignored, unignored } = testRules(this.#getGitRules(folder), relative(folder, path), isFolder);
+      const { ignored, unignored } = testIgnoreRules(this.#getGitRules(folder), relative(folder, path), isFolder);
       if (ignored || unignored) return ignored ? path : undefined;
     }
     return undefined;
@@ -76,7 +79,7 @@ export class IgnoreRules {
   #getGitRules(folder: string): Ignore {
     const readRuleFile = (name: string): string =>
       trySystemCall(
-        () => (lstatSync(join(folder, name)).isFile() ? readFileSync(join(folder, name), 'utf8') : ''),
+        () => (this.#fs.lstat(join(folder, name)).isFile() ? this.#fs.readFile(join(folder, name)).toString() : ''),
         () => '',
       );
     return this.#gitRulesByFolder.getOrInsertComputed(folder, () =>
@@ -84,9 +87,6 @@ export class IgnoreRules {
     );
   }
 }
-
-const testRules = (rules: Ignore, path: string, isFolder: boolean): ReturnType<Ignore['test']> =>
-  ignore.isPathValid(path) ? rules.test(isFolder ? `${path}/` : path) : { ignored: false, unignored: false };
 
 /** Returns the path and the folders above it, up to `top`. */
 const listAncestors = (path: string, top?: string): string[] =>

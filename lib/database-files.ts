@@ -14,9 +14,9 @@ const FOLDER_SIGNATURES: readonly [name: string, file: RegExp][] = [
 ];
 
 /** Databases that are recognized by the first bytes of a file. */
-const FILE_SIGNATURES: readonly [name: string, offset: number, magic: Buffer][] = [
-  ['SQLite', 0, Buffer.from('SQLite format 3\0')],
-  ['Bolt', 16, Buffer.from([0xed, 0xda, 0x0c, 0xed])],
+const FILE_SIGNATURES: readonly [name: string, offset: number, magic: Uint8Array][] = [
+  ['SQLite', 0, new TextEncoder().encode('SQLite format 3\0')],
+  ['Bolt', 16, Uint8Array.of(0xed, 0xda, 0x0c, 0xed)],
 ];
 /** How many of a file's first bytes `detectDatabaseFile` needs. */
 export const HEAD_BYTES = 20;
@@ -26,9 +26,9 @@ const describeDatabase = (name: string | undefined): string | undefined => name 
 export const detectDatabaseFolder = (names: readonly string[]): string | undefined =>
   describeDatabase(FOLDER_SIGNATURES.find(([, file]) => names.some((name) => file.test(name)))?.[0]);
 
-export const detectDatabaseFile = (head: Buffer): string | undefined =>
+export const detectDatabaseFile = (head: Uint8Array): string | undefined =>
   describeDatabase(
-    FILE_SIGNATURES.find(([, offset, magic]) => head.subarray(offset, offset + magic.length).equals(magic))?.[0],
+    FILE_SIGNATURES.find(([, offset, magic]) => magic.every((byte, index) => head[offset + index] === byte))?.[0],
   );
 
 /** Whether the file is the journal of a sibling file. SQLite would apply a journal to any database of that name. */
