@@ -114,9 +114,10 @@ export type FollowAttempt = WithNonNull<FollowAttemptMessage, 'commit'>;
 /** The git branch that a stack follows, and how far it is deployed. */
 export type StackFollow = Override<
   WithNonNull<StackFollowMessage, 'version' | 'spec'>,
-  { attempt: FollowAttempt | null }
+  { attempt: FollowAttempt | null; earlier: FollowAttempt[] }
 >;
 export type { FollowPause } from './gen/swarm/v1/FollowPause.js';
+export type { WaitingCommit } from './gen/swarm/v1/WaitingCommit.js';
 export type { FollowSpec } from './gen/swarm/v1/FollowSpec.js';
 export type { GitCommit } from './gen/swarm/v1/GitCommit.js';
 /** The variables that the cluster stores for one stack. */

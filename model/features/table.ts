@@ -47,6 +47,18 @@ export const FEATURES: readonly Feature[] = [
       'Notice.kind=deploy',
     ],
   },
+  {
+    name: 'the verdicts on commits',
+    level: 24,
+    indicators: [
+      'StackFollow.waiting',
+      'StackFollow.earlier',
+      'StackFollow.retry_after_revision',
+      'FollowPause.stopped_services',
+      'FollowAttempt.warnings',
+      'FollowAttempt.is_rolled_back',
+    ],
+  },
   { name: 'the record of versions that ran side by side', level: 24, indicators: ['AppUpgrade.concurrent_images'] },
   {
     name: 'datasets',

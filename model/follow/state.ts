@@ -1,6 +1,7 @@
 /** The state of a stack that follows a git branch, in the words that the command, `status` and the web UI share. */
-import type { FollowAttempt, FollowPause, StackFollow } from '../../proto/types.js';
+import type { FollowAttempt, StackFollow } from '../../proto/types.js';
 import { formatCommit } from '../revision/commit.js';
+import { describeFollowPause } from './pause.js';
 
 /** `checking`: the leader has yet to poll, after the start or after a user's request. */
 export type FollowState = FollowAttempt['state'] | 'paused' | 'checking' | 'unreachable';
@@ -21,20 +22,6 @@ export function getFollowState(follow: StackFollow): FollowState {
 /** Returns text such as "branch main of git@example.com:acme/shop.git". */
 export const describeFollowSource = ({ spec: { url, branch, folder } }: StackFollow): string =>
   `${folder && `folder ${folder} in `}branch ${branch} of ${url}`;
-
-const PAUSE_CAUSES: Readonly<Record<FollowPause['cause'], string>> = {
-  request: '',
-  rollback: ' after a rollback',
-  restore: ' after a restore',
-  stop: ' after a stop',
-  edit: ' after an edit',
-  removal: ' after the removal of the stack',
-  recovery: ' after a recovery of the managers',
-};
-
-/** Returns text such as "paused after a rollback by ana". */
-export const describeFollowPause = ({ cause, author }: Pick<FollowPause, 'cause' | 'author'>): string =>
-  `paused${PAUSE_CAUSES[cause]}${author && ` by ${author}`}`;
 
 export function describeFollowAttempt({ commit, state, revision, error_code }: FollowAttempt): string {
   const outcomes: Record<FollowAttempt['state'], string> = {

@@ -2,7 +2,8 @@
 import { parseTime } from '../../lib/clock.js';
 import type { Problem } from '../../proto/gen/swarm/v1/Problem.js';
 import type { StackFollow } from '../../proto/types.js';
-import { describeFollowAttempt, describeFollowPause } from '../follow/state.js';
+import { describeFollowPause } from '../follow/pause.js';
+import { describeFollowAttempt } from '../follow/state.js';
 import { formatCommit, formatCommitId } from '../revision/commit.js';
 import type { HealthFinding } from './problem.js';
 

@@ -45,6 +45,8 @@ export interface FollowAttemptInput {
   'log'?: (string);
   'interruptions'?: (number);
   'missing_consents'?: (string)[];
+  'warnings'?: (string)[];
+  'is_rolled_back'?: (boolean);
 }
 
 export interface FollowAttempt {
@@ -59,4 +61,6 @@ export interface FollowAttempt {
   'log': (string);
   'interruptions': (number);
   'missing_consents': (string)[];
+  'warnings': (string)[];
+  'is_rolled_back': (boolean);
 }

@@ -35,10 +35,12 @@ export interface FollowPauseInput {
   'cause'?: (_swarm_v1_FollowPause_CauseInput);
   'author'?: (string);
   'at'?: (string);
+  'stopped_services'?: (string)[];
 }
 
 export interface FollowPause {
   'cause': (_swarm_v1_FollowPause_Cause);
   'author': (string);
   'at': (string);
+  'stopped_services': (string)[];
 }

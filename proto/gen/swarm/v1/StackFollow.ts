@@ -8,6 +8,7 @@ import type { FollowAttemptInput as _swarm_v1_FollowAttemptInput, FollowAttempt 
 import type { FollowApprovalInput as _swarm_v1_FollowApprovalInput, FollowApproval as _swarm_v1_FollowApproval } from '../../swarm/v1/FollowApproval.js';
 import type { FetchFailureInput as _swarm_v1_FetchFailureInput, FetchFailure as _swarm_v1_FetchFailure } from '../../swarm/v1/FetchFailure.js';
 import type { CommitStatusQueueInput as _swarm_v1_CommitStatusQueueInput, CommitStatusQueue as _swarm_v1_CommitStatusQueue } from '../../swarm/v1/CommitStatusQueue.js';
+import type { WaitingCommitInput as _swarm_v1_WaitingCommitInput, WaitingCommit as _swarm_v1_WaitingCommit } from '../../swarm/v1/WaitingCommit.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface StackFollowInput {
@@ -30,6 +31,9 @@ export interface StackFollowInput {
   'checks_done'?: (number | string | Long);
   'epoch'?: (string);
   'status_queue'?: (_swarm_v1_CommitStatusQueueInput | null);
+  'earlier'?: (_swarm_v1_FollowAttemptInput)[];
+  'retry_after_revision'?: (number | string | Long);
+  'waiting'?: (_swarm_v1_WaitingCommitInput | null);
 }
 
 export interface StackFollow {
@@ -52,4 +56,7 @@ export interface StackFollow {
   'checks_done': (number);
   'epoch': (string);
   'status_queue': (_swarm_v1_CommitStatusQueue | null);
+  'earlier': (_swarm_v1_FollowAttempt)[];
+  'retry_after_revision': (number);
+  'waiting': (_swarm_v1_WaitingCommit | null);
 }
