@@ -23,8 +23,11 @@ export function withAttemptCancelled(follow: StackFollow, now: Millis): StackFol
   return { ...follow, tried_commit: '', attempt: { ...attempt, state: 'cancelled', ended_at: formatRfc3339(now) } };
 }
 
+type PauseCause = Pick<FollowPause, 'cause' | 'author'>;
+
 /** After a change by hand, the stack no longer is what the last commit has made it, so a resume deploys that again. */
-export function withPause(follow: StackFollow, { cause, author }: Omit<FollowPause, 'at'>, now: Millis): StackFollow {
-  const paused = { ...withAttemptCancelled(follow, now), pause: { cause, author, at: formatRfc3339(now) } };
+export function withPause(follow: StackFollow, { cause, author }: PauseCause, now: Millis): StackFollow {
+  const pause = { cause, author, at: formatRfc3339(now), stopped_services: [] };
+  const paused = { ...withAttemptCancelled(follow, now), pause };
   return cause === 'request' ? paused : { ...paused, tried_commit: '', approval: null };
 }
