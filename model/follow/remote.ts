@@ -1,5 +1,6 @@
 /** The addresses of git repositories that a stack can follow, and the keys of their SSH servers. */
 import { createHash } from 'node:crypto';
+import { unescape } from 'node:querystring';
 import { swarmError } from '../../lib/errors.js';
 
 export interface GitRemote {
@@ -40,6 +41,10 @@ export function parseGitRemote(url: string): GitRemote {
   const { user = '', host = '' } = parts;
   return { protocol, user, host: host.replace(/^\[|\]$/g, '').toLowerCase(), port };
 }
+
+/** Returns the name that goes with a token. Most servers accept any, and GitHub's apps need the default. */
+export const findTokenUser = ({ user, host }: GitRemote): string =>
+  unescape(user) || (host === 'bitbucket.org' ? 'x-token-auth' : 'x-access-token');
 
 export const isSameServer = (a: GitRemote, b: GitRemote): boolean =>
   a.protocol === b.protocol && a.host === b.host && a.port === b.port;

@@ -1,10 +1,11 @@
-/** Turns a fetched commit into files, unless it is too large. Nothing here talks to a server. */
+/** Turns a fetched commit into files, unless it is too large. Nothing here talks to a server, and only other processes read lists of files. */
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { formatBytes } from '../../lib/format.js';
 import { limits } from '../../lib/limits.js';
 import { COMMIT_FILES_FOLDER } from '../../model/follow/folders.js';
+import { FILE_LISTINGS } from '../../model/follow/listings.js';
 import { parseCommit, SHOW_COMMIT_ARGS } from '../../model/revision/commit.js';
 import type { GitCommit } from '../../proto/types.js';
 import {
@@ -29,8 +30,17 @@ export interface RepositoryLimits {
   filesMax: number;
 }
 
-/** Enough for a line of `git ls-tree` with a long path. */
-const LISTING_BYTES_PER_FILE = 200;
+/**
+ * Prints the number of files and their bytes. `$1` is the number after which it stops. The
+ * shell reports only the status of awk, so git's success is a line of the listing.
+ */
+const COUNT_SCRIPT = `{ git ls-tree -r -t -l FETCH_HEAD && echo end; } | awk -v most="$1" '
+  $1 == "end" || ++files > most { done = 1; exit }
+  $2 == "blob" { bytes += $4 }
+  END { if (!done) exit 1; printf "%d %.0f", files, bytes }'`;
+const CHECKOUT_SCRIPT = `git read-tree --reset -u "$1" &&
+  git ls-files -z --stage >"$2/${FILE_LISTINGS.index}" &&
+  git ls-files -z -- ':(attr:filter=lfs)' >"$2/${FILE_LISTINGS.lfs}"`;
 const SHA256_ID_LENGTH = 64;
 
 export const createTooLargeError = (bytesMax: number): SwarmError =>
@@ -50,50 +60,39 @@ export class LocalRepository {
   /** `head` tells which hash function the server uses. */
   async create(head: string): Promise<void> {
     await mkdir(this.folders.files, { recursive: true });
-    const format = head.length === SHA256_ID_LENGTH ? ['--object-format=sha256'] : [];
-    await this.#runGit(['init', '--quiet', '--template=', ...format]);
+    // Git before 2.29 has no option for that, and the default changes with Git 3.0.
+    const env = { GIT_DEFAULT_HASH: head.length === SHA256_ID_LENGTH ? 'sha256' : 'sha1' };
+    await this.#run(['git', 'init', '--quiet', '--template='], env);
   }
 
-  /** Checks out FETCH_HEAD. Throws GIT_COMMIT_REFUSED. */
-  async checkOut(size: RepositoryLimits): Promise<{ commit: GitCommit; unfetchedPaths: string[] }> {
-    const submodules = await this.#checkSize(size);
-    const commit = parseCommit(await this.#runGit([...SHOW_COMMIT_ARGS, 'FETCH_HEAD', '--']));
+  /** Checks out FETCH_HEAD, and writes the listings for the client. Throws GIT_COMMIT_REFUSED. */
+  async checkOut(size: RepositoryLimits): Promise<GitCommit> {
+    await this.#checkSize(size);
+    const commit = parseCommit(await this.#run(['git', ...SHOW_COMMIT_ARGS, 'FETCH_HEAD', '--']));
     if (!commit) throw swarmError('GIT_COMMIT_REFUSED', { why: 'the head of the branch is no commit' });
-    await this.#runGit(['read-tree', '--reset', '-u', commit.id]);
-    const inLfs = await this.#runGit(['ls-files', '-z', '--', ':(attr:filter=lfs)'], size.filesMax);
-    return { commit, unfetchedPaths: [...submodules, ...inLfs.split('\0').filter(Boolean)] };
+    await this.#run(['sh', '-c', CHECKOUT_SCRIPT, 'sh', commit.id, this.folders.repository]);
+    return commit;
   }
 
-  /** A small download can list one file many times, so the files are counted before any is written. Returns the submodules. */
-  async #checkSize({ bytesMax, filesMax }: RepositoryLimits): Promise<string[]> {
-    const listing = await this.#runGit(['ls-tree', '-r', '-t', '-l', '-z', 'FETCH_HEAD'], filesMax);
-    const submodules: string[] = [];
-    let [files, bytes] = [0, 0];
-    for (const [, type, size, path = ''] of listing.matchAll(/\d+ (\w+) \w+ +(\S+)\t([^\0]*)\0/g)) {
-      if (++files > filesMax) throw createTooManyFilesError(filesMax);
-      if (type === 'blob') bytes += Number(size);
-      if (type === 'commit') submodules.push(path);
-    }
+  /** A small download can list one file many times, so the files are counted before any is written. */
+  async #checkSize({ bytesMax, filesMax }: RepositoryLimits): Promise<void> {
+    const counts = await this.#run(['sh', '-c', COUNT_SCRIPT, 'sh', String(filesMax)]);
+    const [files = 0, bytes = 0] = counts.split(' ').map(Number);
+    if (files > filesMax) throw createTooManyFilesError(filesMax);
     if (bytes > bytesMax) throw createTooLargeError(bytesMax);
-    return submodules;
   }
 
-  /** `filesMax` is given for a command that lists files. */
-  async #runGit(args: readonly string[], filesMax?: number): Promise<string> {
+  async #run(argv: readonly string[], env: Readonly<Record<string, string>> = {}): Promise<string> {
     const { repository, files } = this.folders;
-    const result = await runProgram(this.#host, ['git', ...args], {
+    const result = await runProgram(this.#host, argv, {
       cwd: files,
-      env: { ...GIT_ENV, HOME: repository, GIT_DIR: repository, GIT_WORK_TREE: files },
-      ...(filesMax !== undefined && { outputBytesMax: filesMax * LISTING_BYTES_PER_FILE }),
+      env: { ...GIT_ENV, HOME: repository, GIT_DIR: repository, GIT_WORK_TREE: files, ...env },
       timeout: limits.follow_fetch_ms,
       signal: this.#signal,
     });
     if (result.code === 0 && !result.exceeded) return result.stdout;
-    if (result.code === NOT_FOUND_CODE) throw createMissingProgramError('git', 'git');
-    if (result.exceeded === 'output' && filesMax !== undefined) throw createTooManyFilesError(filesMax);
-    const why = result.exceeded
-      ? `git ${args[0]} has exceeded its limit of ${result.exceeded}`
-      : describeFailure(result);
+    if (result.code === NOT_FOUND_CODE && argv[0] === 'git') throw createMissingProgramError('git', 'git');
+    const why = result.exceeded ? `git has exceeded its limit of ${result.exceeded}` : describeFailure(result);
     throw swarmError('GIT_COMMIT_REFUSED', { why });
   }
 }

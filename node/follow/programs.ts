@@ -1,6 +1,8 @@
 /** Runs git, ssh and the `swarm` command for the leader, with nothing of the daemon's environment or priority. */
 import { spawn } from 'node:child_process';
 import { hostname } from 'node:os';
+import { resolve as resolvePath } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
 import { adviseTool, readPackaging, type Tool } from '../../host/distributions.js';
 import type { Clock, Millis } from '../../lib/clock.js';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
@@ -21,8 +23,6 @@ export interface ProgramOptions {
   input?: string;
   /** The kernel ends a process that writes a larger file. */
   fileBytesMax?: number;
-  /** The program is ended when it prints more than this to stdout. Default: 1 MiB. */
-  outputBytesMax?: number;
   /** Called with each piece that the program prints to stderr. */
   onStderr?: (text: string) => void;
   timeout: Millis;
@@ -42,6 +42,8 @@ export interface LimitedProgramResult {
 /** The shell's exit code for a program that it cannot find. */
 export const NOT_FOUND_CODE = 127;
 const BLOCK_BYTES = 512;
+/** A program is ended when it prints more than this to stdout. */
+const OUTPUT_BYTES_MAX = 1024 * 1024;
 /**
  * The daemon's umask would make the files of a checkout unreadable for the users of containers. `$1` is the limit on
  * the size of files, in blocks, or "".
@@ -54,7 +56,7 @@ export function runProgram(
   argv: readonly string[],
   options: ProgramOptions,
 ): Promise<LimitedProgramResult> {
-  const { cwd, env, input, fileBytesMax, outputBytesMax = 1024 * 1024, timeout, signal } = options;
+  const { cwd, env, input, fileBytesMax, timeout, signal } = options;
   const blocks = fileBytesMax === undefined ? '' : String(Math.ceil(fileBytesMax / BLOCK_BYTES));
   const [program, ...args] = withDefaultOomScore(['sh', '-c', LAUNCHER, 'sh', blocks, ...argv]);
   return new Promise((resolve, reject) => {
@@ -66,15 +68,20 @@ export function runProgram(
         () => undefined, // all of them have ended
       );
     const result: LimitedProgramResult = { code: undefined, exceeded: undefined, stdout: '', stderr: '' };
+    // A shared connection of ssh has the pipes too, and is in another process group.
+    const abandon = (): void => {
+      killAll();
+      for (const pipe of [child.stdout, child.stderr]) pipe.destroy();
+    };
     const exceed = (limit: LimitedProgramResult['exceeded']): void => {
       result.exceeded ??= limit;
-      killAll();
+      abandon();
     };
     const cancelTimer = host.clock.after(timeout, () => exceed('time'));
-    signal.addEventListener('abort', killAll);
+    signal.addEventListener('abort', abandon);
     const finish = (error?: Error): void => {
       cancelTimer();
-      signal.removeEventListener('abort', killAll);
+      signal.removeEventListener('abort', abandon);
       if (signal.aborted) reject(signal.reason as Error);
       else if (error) reject(error);
       else resolve(result);
@@ -87,7 +94,7 @@ export function runProgram(
       finish();
     });
     child.stdout.setEncoding('utf8').on('data', (text: string) => {
-      if (result.stdout.length + text.length > outputBytesMax) exceed('output');
+      if (result.stdout.length + text.length > OUTPUT_BYTES_MAX) exceed('output');
       else result.stdout += text;
     });
     child.stderr.setEncoding('utf8').on('data', (text: string) => {
@@ -101,9 +108,33 @@ export function runProgram(
 export const createMissingProgramError = (program: string, tool: Tool): SwarmError =>
   swarmError('GIT_PROGRAM_MISSING', { program, host: hostname(), fix: adviseTool(readPackaging(), tool) });
 
+export const TIMEOUT_TEXT = 'the server has not answered in time';
+
 /** Returns why a program has failed, in one line. */
 export function describeFailure({ exceeded, stderr, code }: LimitedProgramResult): string {
-  if (exceeded === 'time') return 'the server has not answered in time';
-  const lines = stderr.split(/[\r\n]+/).map((line) => line.replace(/[\p{Cc}\s]+/gu, ' ').trim());
-  return lines.filter(Boolean).slice(0, 2).join(' ').replace(/\.$/, '').slice(0, 300) || `exit code ${code ?? 'none'}`;
+  return exceeded === 'time' ? TIMEOUT_TEXT : summarizeOutput(stderr) || `exit code ${code ?? 'none'}`;
+}
+
+/** Joins the first lines that say something: no rulers, such as GitLab's, and no notes of git or OpenSSH. */
+export function summarizeOutput(output: string): string {
+  const lines = stripVTControlCharacters(output)
+    .split(/[\r\n]+/)
+    .map((line) =>
+      line
+        .replace(/[\p{Cc}\p{Bidi_Control}\s]+/gu, ' ')
+        .trim()
+        .replace(/^remote: ?/, ''),
+    )
+    .filter((line) => /[\p{L}\d]/u.test(line) && !/^(\*\* |hint:|warning:)/i.test(line));
+  return lines.slice(0, 2).join(' ').replace(/\.$/, '').slice(0, 300);
+}
+
+/**
+ * Removes a folder of any size. Node's `rm` would queue a request for each file in the threads that also write the raft
+ * log.
+ */
+export async function removeFolder(host: ProgramHost, folder: string): Promise<void> {
+  const options = { cwd: '/', timeout: limits.follow_fetch_ms, signal: new AbortController().signal };
+  const result = await runProgram(host, ['rm', '-rf', '--', resolvePath(folder)], options);
+  if (result.code !== 0) throw new Error(result.exceeded ? `rm ${folder} has taken too long` : describeFailure(result));
 }

@@ -1,9 +1,11 @@
 /** Asks a repository's server with git. Credentials are in files only while git runs, and never in its arguments. */
+import { hash } from 'node:crypto';
 import { readdir, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { swarmError, SwarmError } from '../../lib/errors.js';
+import type { Millis } from '../../lib/clock.js';
+import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
-import { computeKeyFingerprint, parseGitRemote } from '../../model/follow/remote.js';
+import { computeKeyFingerprint, findTokenUser, parseGitRemote } from '../../model/follow/remote.js';
 import type { StackFollow } from '../../proto/types.js';
 import { createTooLargeError, GIT_ENV, type CheckoutFolders } from './checkout.js';
 import {
@@ -15,7 +17,6 @@ import {
   type ProgramOptions,
   type LimitedProgramResult,
 } from './programs.js';
-import { scanHostKeys } from './ssh-keys.js';
 
 /** With an alias, the pinned key holds for any spelling of the host and port. Paths start at the private folder. */
 const SSH_COMMAND = [
@@ -23,11 +24,17 @@ const SSH_COMMAND = [
   ...['IdentitiesOnly=yes', 'IdentityAgent=none', 'BatchMode=yes', 'ConnectTimeout=15', 'ServerAliveInterval=15'],
   ...['StrictHostKeyChecking=yes', 'HostKeyAlias=server', 'CheckHostIP=no', 'UpdateHostKeys=no'],
   ...['UserKnownHostsFile=known_hosts', 'GlobalKnownHostsFile=/dev/null'],
+  'LogLevel=ERROR', // without the server's banner
 ].join(' -o ');
-/** Most servers accept any name with a token, and some only this one. */
-const TOKEN_USER = 'x-access-token';
+/** A poll with a new connection costs a key exchange, and a login in the server's log, which firewalls count. */
+const SHARED_CONNECTION_OPTIONS = ['ControlMaster=auto', 'ControlPersist=30', 'ServerAliveCountMax=1'];
+/** After this time, a poll logs in again, and so notices a revoked key. */
+const CONNECTION_LIFETIME: Millis = 600_000;
+const CHANGED_HOST_KEY = /^The fingerprint for the \S+ key sent by the remote host is\s+(SHA256:[\w+/]+)/m;
 
-/** `folder` is empty and private, and the caller removes it. */
+export const getBranchRef = ({ spec }: StackFollow): string => `refs/heads/${spec.branch}`;
+
+/** `folder` is empty and private, and the caller removes it. The sockets of shared connections are beside it. */
 export class RemoteBranch {
   readonly #host: ProgramHost;
   readonly #follow: StackFollow;
@@ -41,19 +48,22 @@ export class RemoteBranch {
     this.#signal = signal;
   }
 
-  get #ref(): string {
-    return `refs/heads/${this.#follow.spec.branch}`;
-  }
-
-  async findHead(): Promise<string> {
-    const { url, branch } = this.#follow.spec;
-    const result = await this.#runGit(['ls-remote', '--', url, this.#ref], { timeout: limits.follow_poll_ms });
-    if (result.code !== 0) throw await this.#explain(result);
+  /** For SSH. Returns undefined if the repository has no such branch. */
+  async findHead(): Promise<string | undefined> {
+    const { id, created_at, checks_requested, spec } = this.#follow;
+    const ref = getBranchRef(this.#follow);
+    // Each change of the settings requests a check, and a check that a user waits for tests the login too.
+    const period = Math.floor(this.#host.clock.monotonic() / CONNECTION_LIFETIME);
+    const socket = hash('sha256', JSON.stringify([id, created_at, checks_requested, period])).slice(0, 16);
+    // Git filters by the pattern itself. Only the option keeps the server from sending all pull requests and tags.
+    const result = await this.#runGit(['ls-remote', '--heads', '--', spec.url, ref], {
+      timeout: limits.follow_poll_ms,
+      sshOptions: [...SHARED_CONNECTION_OPTIONS, `ControlPath=../${socket}`],
+    });
+    if (result.code !== 0) throw this.#explain(result);
     // The pattern also matches longer names that end with it.
     const lines = result.stdout.split('\n').map((line) => line.split('\t'));
-    const [head] = lines.find(([, ref]) => ref === this.#ref) ?? [];
-    if (head === undefined) throw swarmError('GIT_BRANCH_MISSING', { url, branch, stack: this.#follow.id });
-    return head;
+    return lines.find(([, name]) => name === ref)?.[0];
   }
 
   /** Fetches the head without its history, as FETCH_HEAD. It arrives as one file, so the kernel can limit its size. */
@@ -61,21 +71,22 @@ export class RemoteBranch {
     const args = [
       ...[`--git-dir=${repository}`, '-c', 'fetch.unpackLimit=1', '-c', 'gc.auto=0', '-c', 'maintenance.auto=false'],
       ...['fetch', '--quiet', '--depth=1', '--no-tags', '--no-recurse-submodules', '--', this.#follow.spec.url],
-      this.#ref,
+      getBranchRef(this.#follow),
     ];
     const result = await this.#runGit(args, { timeout: limits.follow_fetch_ms, fileBytesMax: bytesMax });
     if (result.code === 0) return;
     const packs = join(repository, 'objects/pack');
     const sizes = await Promise.all((await readdir(packs)).map(async (name) => (await stat(join(packs, name))).size));
-    throw sizes.some((size) => size >= bytesMax) ? createTooLargeError(bytesMax) : await this.#explain(result);
+    throw sizes.some((size) => size >= bytesMax) ? createTooLargeError(bytesMax) : this.#explain(result);
   }
 
   async #runGit(
     args: readonly string[],
-    options: Pick<ProgramOptions, 'timeout' | 'fileBytesMax'>,
+    { sshOptions = [], ...options }: Pick<ProgramOptions, 'timeout' | 'fileBytesMax'> & { sshOptions?: string[] },
   ): Promise<LimitedProgramResult> {
     const { spec, credentials, host_key } = this.#follow;
-    const { protocol, user } = parseGitRemote(spec.url);
+    const remote = parseGitRemote(spec.url);
+    const { protocol } = remote;
     const server = spec.url.replace(/^https:\/\/(?:[^@/]*@)?([^/]+).*/, '$1');
     const token = credentials?.token ?? '';
     const files =
@@ -83,7 +94,8 @@ export class RemoteBranch {
         ? { key: credentials?.ssh_key ?? '', known_hosts: `server ${host_key}\n` }
         : {
             // The helper gives the token only to this server, also after a redirect.
-            '.git-credentials': token && `https://${user || TOKEN_USER}:${encodeURIComponent(token)}@${server}\n`,
+            '.git-credentials':
+              token && `https://${encodeURIComponent(findTokenUser(remote))}:${encodeURIComponent(token)}@${server}\n`,
             'ca.pem': spec.ca_certificate,
           };
     for (const [name, text] of Object.entries(files)) await writeFile(join(this.#folder, name), text, { mode: 0o600 });
@@ -91,7 +103,7 @@ export class RemoteBranch {
       ...GIT_ENV,
       HOME: this.#folder,
       GIT_ALLOW_PROTOCOL: protocol,
-      GIT_SSH_COMMAND: SSH_COMMAND,
+      GIT_SSH_COMMAND: [SSH_COMMAND, ...sshOptions].join(' -o '),
       GIT_SSH_VARIANT: 'ssh',
       // Without it, git would look for a repository, and its settings, above the private folder.
       GIT_DIR: this.#folder,
@@ -102,25 +114,15 @@ export class RemoteBranch {
     return runProgram(this.#host, argv, { ...options, cwd: this.#folder, env, signal: this.#signal });
   }
 
-  /** With SSH, asks the server for its keys, since git's output is only text. */
-  async #explain(result: LimitedProgramResult): Promise<SwarmError> {
+  /** Asks the server nothing more, since each connection without a login counts against this host. */
+  #explain(result: LimitedProgramResult): SwarmError {
     if (result.code === NOT_FOUND_CODE) return createMissingProgramError('git', 'git');
     const { id: stack, spec, host_key: pinned } = this.#follow;
-    const remote = parseGitRemote(spec.url);
+    const { protocol, host } = parseGitRemote(spec.url);
     const options = { cause: new Error(result.stderr) };
-    const keys = remote.protocol === 'ssh' && !result.exceeded ? await this.#scanIfPossible() : [];
-    // A scan may miss a key, since each takes a connection of its own. Only another key of the same type is evidence.
-    const other = keys.find((key) => key !== pinned && key.split(' ')[0] === pinned.split(' ')[0]);
-    if (other === undefined)
+    const found = protocol === 'ssh' ? CHANGED_HOST_KEY.exec(result.stderr)?.[1] : undefined;
+    if (found === undefined)
       return swarmError('GIT_UNREACHABLE', { what: spec.url, detail: describeFailure(result) }, options);
-    const [expected, found] = [computeKeyFingerprint(pinned), computeKeyFingerprint(other)];
-    return swarmError('GIT_HOST_KEY_DIFFERS', { host: remote.host, expected, found, stack }, options);
-  }
-
-  #scanIfPossible(): Promise<string[]> {
-    return scanHostKeys(this.#host, parseGitRemote(this.#follow.spec.url), this.#signal).catch((error: unknown) => {
-      if (error instanceof SwarmError && error.code === 'GIT_UNREACHABLE') return [];
-      throw error;
-    });
+    return swarmError('GIT_HOST_KEY_DIFFERS', { host, expected: computeKeyFingerprint(pinned), found, stack }, options);
   }
 }

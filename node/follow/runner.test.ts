@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { createHook } from 'node:async_hooks';
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import {
@@ -16,6 +17,7 @@ import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { SystemClock } from '../../lib/clock.js';
 import { silentLog } from '../../lib/log.js';
+import { listUnfetchedPaths } from '../../model/follow/listings.js';
 import { makeStackFollow } from '../../proto/follow-objects.js';
 import { LocalRepository } from './checkout.js';
 import { HostFollowRunner } from './runner.js';
@@ -24,7 +26,7 @@ const { signal } = new AbortController();
 const LIMITS = { bytesMax: 100 * 1024, filesMax: 50 };
 
 /** The real git, with an `ssh` that runs the server's command on this machine. */
-function createRepository(t: TestContext, branch = 'main') {
+function createRepository(t: TestContext, branch = 'main', repositoryLimits = LIMITS) {
   const root = mkdtempSync(join(tmpdir(), 'swarm-follow-'));
   t.after(() => rmSync(root, { recursive: true }));
   const [work, bin, checkouts] = ['work', 'bin', 'checkouts'].map((name) => join(root, name)) as [
@@ -33,10 +35,11 @@ function createRepository(t: TestContext, branch = 'main') {
     string,
   ];
   for (const folder of [work, bin]) mkdirSync(folder);
-  writeFileSync(join(bin, 'ssh'), '#!/bin/sh\nfor last; do :; done; unset GIT_DIR; exec sh -c "$last"', {
-    mode: 0o755,
-  });
-  for (const name of ['ssh-keyscan', 'docker']) writeFileSync(join(bin, name), '#!/bin/sh\nexit 1', { mode: 0o755 });
+  const install = (name: string, script: string): void =>
+    writeFileSync(join(bin, name), `#!/bin/sh\n${script}`, { mode: 0o755 });
+  install('ssh', 'for last; do :; done; unset GIT_DIR; exec sh -c "$last"');
+  install('ssh-keyscan', `touch ${root}/scanned; exit 1`);
+  install('docker', 'exit 1');
   const env = { PATH: process.env['PATH'], HOME: root, GIT_CONFIG_NOSYSTEM: '1' };
   const git = (...args: string[]): string =>
     execFileSync('git', ['-c', 'user.name=Ana \u202e', '-c', 'user.email=a@example.com', ...args], {
@@ -50,7 +53,13 @@ function createRepository(t: TestContext, branch = 'main') {
   const unused = (): never => assert.fail('nothing is deployed');
   const runner = new HostFollowRunner({
     ...{ ...host, swarm: [], log: silentLog, checkoutsFolder: checkouts, runtimeFolder: join(root, 'run') },
-    ...{ repositoryLimits: LIMITS, connectToEngine: unused, serveControl: unused, createDockerServer: unused },
+    ...{
+      repositoryLimits,
+      systemCaFiles: [],
+      connectToEngine: unused,
+      serveControl: unused,
+      createDockerServer: unused,
+    },
   });
   const follow = makeStackFollow({ id: 'shop', spec: { url: `git@server.invalid:${work}`, branch } });
   const commit = (files: Record<string, string | Buffer>, subject = 'A change'): void => {
@@ -59,7 +68,7 @@ function createRepository(t: TestContext, branch = 'main') {
     git('commit', '-q', '-m', subject);
   };
   const checkOut = async () => runner.checkOut(follow, await runner.findHead(follow, signal), signal);
-  return { root, git, commit, checkOut, host, files: join(checkouts, 'shop/checkout') };
+  return { root, git, commit, checkOut, install, runner, follow, host, files: join(checkouts, 'shop/checkout') };
 }
 
 test('a checkout has only the files of the commit, for all users, and its texts stay text', async (t) => {
@@ -107,5 +116,54 @@ test('submodules and files in Git LFS are named as not fetched', async (t) => {
   const local = new LocalRepository(host, join(root, 'local'), signal);
   await local.create('');
   git(`--git-dir=${local.folders.repository}`, 'fetch', '-q', '.', 'main');
-  assert.deepEqual((await local.checkOut(LIMITS)).unfetchedPaths, ['theme', 'my logo.png']);
+  await local.checkOut(LIMITS);
+  const read = (name: string): string => readFileSync(join(local.folders.repository, name), 'utf8');
+  assert.deepEqual(listUnfetchedPaths(read), ['theme', 'my logo.png']);
+});
+
+test("the daemon's own work for a checkout does not grow with the number of files", async (t) => {
+  const countRequests = async (files: number): Promise<number> => {
+    const repository = createRepository(t, 'main', { ...LIMITS, filesMax: files });
+    repository.commit(Object.fromEntries(Array.from({ length: files }, (_, index) => [index, ''])));
+    let requests = 0;
+    const hook = createHook({ init: (_id, type) => void (type.startsWith('FSREQ') && requests++) }).enable();
+    t.after(() => hook.disable());
+    await (await repository.checkOut()).remove();
+    assert.equal(existsSync(repository.files), false);
+    return requests;
+  };
+  assert.equal(await countRequests(500), await countRequests(1));
+});
+
+test('a poll by SSH downloads no pull requests and no tags', async (t) => {
+  const { root, git, commit, install, runner, follow } = createRepository(t);
+  commit({ file: '' });
+  for (const ref of ['refs/pull/1/head', 'refs/tags/v1']) git('update-ref', ref, 'HEAD');
+  install('ssh', `for last; do :; done; unset GIT_DIR; sh -c "$last" | tee ${root}/sent`);
+  assert.equal(await runner.findHead(follow, signal), git('rev-parse', 'HEAD').trim());
+  assert.deepEqual(readFileSync(join(root, 'sent'), 'utf8').match(/refs\/\S+/g), ['refs/heads/main']);
+});
+
+test('a refused poll makes no further connection, and gives the reason without what surrounds it', async (t) => {
+  const { root, install, runner, follow } = createRepository(t);
+  const ruler = ['remote: ', `remote: ${'='.repeat(72)}`, 'remote: '];
+  const lines = [
+    '** WARNING: connection is not using a post-quantum key exchange algorithm.',
+    '** This session may be vulnerable to "store now, decrypt later" attacks.',
+    ...[...ruler, 'remote: ERROR: The \x1b[31mproject\u202e could not be found.', ...ruler],
+  ];
+  install('ssh', `cat >&2 <<'END'\n${lines.join('\n')}\nEND\nexit 1`);
+  const message = /: ERROR: The project could not be found\. fatal: Could not read from remote repository$/;
+  await assert.rejects(runner.findHead(follow, signal), { code: 'GIT_UNREACHABLE', message });
+  assert.equal(existsSync(join(root, 'scanned')), false);
+});
+
+test('a repository with SHA-1 is fetched by a git whose default is SHA-256', async (t) => {
+  const { git, commit, checkOut, install } = createRepository(t);
+  commit({ file: '' });
+  install(
+    'git',
+    `export GIT_DEFAULT_HASH="\${GIT_DEFAULT_HASH:-sha256}"; exec "$(PATH='${process.env['PATH']}' command -v git)" "$@"`,
+  );
+  assert.equal((await checkOut()).commit.id, git('rev-parse', 'HEAD').trim());
 });

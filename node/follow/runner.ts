@@ -1,22 +1,25 @@
 /** Does the work on this host for the leader's loop that follows git branches (manager/services/follows). */
+import { existsSync, readFileSync } from 'node:fs';
 import { mkdir, mkdtemp, realpath, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { parseEngineAddress } from '../../engine/client.js';
 import { dialEngine } from '../../engine/proxy/socket.js';
 import { detectBuildKit, type BuildKitClient } from '../../host/buildkit.js';
-import { getErrorMessage } from '../../lib/errors.js';
+import { getErrorMessage, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
 import { LiveLogs } from '../../manager/services/follows/live-logs.js';
 import type { CommitCheckout, DeployKey, FollowRunner } from '../../manager/services/follows/runner.js';
-import type { GitRemote } from '../../model/follow/remote.js';
+import { listUnfetchedPaths } from '../../model/follow/listings.js';
+import { parseGitRemote, type GitRemote } from '../../model/follow/remote.js';
 import type { StackFollow } from '../../proto/types.js';
 import type { SwarmdOptions } from '../daemon/options.js';
 import { getCheckoutsFolder } from '../state/directory.js';
 import { LocalRepository, type RepositoryLimits } from './checkout.js';
 import { runDeployClient, type DeployClientOptions, type DeployClientApis } from './client.js';
-import { runProgram, type ProgramHost } from './programs.js';
-import { RemoteBranch } from './remote.js';
+import { HttpsRefs } from './https-refs.js';
+import { removeFolder, runProgram, type ProgramHost } from './programs.js';
+import { getBranchRef, RemoteBranch } from './remote.js';
 import { generateDeployKey, scanHostKeys } from './ssh-keys.js';
 
 export interface HostFollowRunnerOptions extends ProgramHost, DeployClientApis {
@@ -27,6 +30,8 @@ export interface HostFollowRunnerOptions extends ProgramHost, DeployClientApis {
   runtimeFolder: string;
   connectToEngine: DeployClientOptions['connectToBuilder'];
   repositoryLimits: RepositoryLimits;
+  /** The places in which distributions keep the system's CAs. */
+  systemCaFiles: readonly string[];
 }
 
 /** Returns undefined for a daemon that runs no programs, as in tests. */
@@ -41,6 +46,7 @@ export function createFollowRunner(options: SwarmdOptions, apis: DeployClientApi
       await engine.unit?.guard();
       return dialEngine(parseEngineAddress(dockerApi.engine), true);
     },
+    systemCaFiles: options.registryTrust?.systemCaFiles ?? [],
     repositoryLimits: { bytesMax: limits.follow_repository_bytes_max, filesMax: limits.follow_repository_files_max },
   });
 }
@@ -48,14 +54,17 @@ export function createFollowRunner(options: SwarmdOptions, apis: DeployClientApi
 export class HostFollowRunner implements FollowRunner {
   readonly liveLogs = new LiveLogs();
   readonly #options: HostFollowRunnerOptions;
+  readonly #httpsRefs: HttpsRefs;
 
   constructor(options: HostFollowRunnerOptions) {
     this.#options = options;
+    this.#httpsRefs = new HttpsRefs(options.clock, options.systemCaFiles);
   }
 
   /** Removes the credentials and checkouts that a killed daemon has left. */
   async removeLeftovers(): Promise<void> {
-    for (const folder of [this.#options.runtimeFolder, this.#options.checkoutsFolder]) await this.#remove(folder);
+    for (const folder of [this.#options.runtimeFolder, this.#options.checkoutsFolder])
+      if (existsSync(folder)) await this.#remove(folder);
   }
 
   generateDeployKey(comment: string, signal: AbortSignal): Promise<DeployKey> {
@@ -66,8 +75,13 @@ export class HostFollowRunner implements FollowRunner {
     return scanHostKeys(this.#options, remote, signal);
   }
 
-  findHead(follow: StackFollow, signal: AbortSignal): Promise<string> {
-    return this.#withPrivateFolder((folder) => new RemoteBranch(this.#options, follow, folder, signal).findHead());
+  async findHead(follow: StackFollow, signal: AbortSignal): Promise<string> {
+    const { url, branch } = follow.spec;
+    const head = await (parseGitRemote(url).protocol === 'https'
+      ? this.#httpsRefs.find(follow, getBranchRef(follow), signal)
+      : this.#withPrivateFolder((folder) => new RemoteBranch(this.#options, follow, folder, signal).findHead()));
+    if (head === undefined) throw swarmError('GIT_BRANCH_MISSING', { url, branch, stack: follow.id });
+    return head;
   }
 
   /** A stack's checkout has the same path each time, since its files may put that path into a service. */
@@ -77,14 +91,17 @@ export class HostFollowRunner implements FollowRunner {
     const checkouts = await realpath(options.checkoutsFolder);
     const folder = join(checkouts, follow.id);
     const remove = (): Promise<void> => this.#remove(folder);
-    await rm(folder, { recursive: true, force: true });
+    if (existsSync(folder)) await removeFolder(options, folder);
     try {
       const repository = new LocalRepository(options, folder, signal);
       await repository.create(head);
       await this.#withPrivateFolder((home) =>
         new RemoteBranch(options, follow, home, signal).fetch(repository.folders, options.repositoryLimits.bytesMax),
       );
-      const { commit, unfetchedPaths } = await repository.checkOut(options.repositoryLimits);
+      const commit = await repository.checkOut(options.repositoryLimits);
+      const unfetchedPaths = listUnfetchedPaths((name) =>
+        readFileSync(join(repository.folders.repository, name), 'utf8'),
+      );
       const job = { stack: follow.id, spec: follow.spec, commit, unfetchedPaths, checkout: repository.folders.files };
       const deploy: CommitCheckout['deploy'] = ({ holder, dialBuilder, onBuild, ...settings }, deploySignal) =>
         this.#withPrivateFolder((privateFolder) => {
@@ -130,12 +147,17 @@ export class HostFollowRunner implements FollowRunner {
     try {
       return await use(folder);
     } finally {
-      await this.#remove(folder);
+      // It has few files, and a process for them would double the cost of a poll.
+      await this.#warnOfFailure(folder, rm(folder, { recursive: true, force: true }));
     }
   }
 
   #remove(folder: string): Promise<void> {
-    return rm(folder, { recursive: true, force: true }).catch((error: unknown) =>
+    return this.#warnOfFailure(folder, removeFolder(this.#options, folder));
+  }
+
+  #warnOfFailure(folder: string, removal: Promise<void>): Promise<void> {
+    return removal.catch((error: unknown) =>
       this.#options.log.warn(
         { folder, reason: getErrorMessage(error) },
         'cannot remove the files of a followed branch',
