@@ -1,6 +1,7 @@
 /** The flags of `swarm stack follow` that are stored. Secrets come from files, since `ps` shows arguments. */
 import { Option, type Command } from 'commander';
 import { swarmError } from '../../lib/errors.js';
+import { ADAPTIVE_INTERVAL } from '../../model/follow/spec.js';
 import { parseImageRegistry } from '../../model/image/reference.js';
 import { makeStackFollow } from '../../proto/follow-objects.js';
 import type { FollowStackRequest } from '../../proto/gen/swarm/v1/FollowStackRequest.js';
@@ -47,7 +48,10 @@ const createOptions = (): Option[] => [
     collectValues,
   ),
   new Option('--build-node <node>', 'The node that builds images (default: the leader)'),
-  new Option('--interval <duration>', 'Time between polls (default 1m)'),
+  new Option(
+    '--interval <duration>',
+    'Time between polls, or "auto": from 2s after a commit to 15s when quiet (default "auto")',
+  ),
   new Option('--token-file <file>', 'File with an access token, for HTTPS and for commit statuses, or - for stdin'),
   new Option('--ca-file <file>', "CA certificate, if the server's certificate is from a private CA"),
   new Option(
@@ -91,7 +95,7 @@ export async function buildFollowRequest(
     role,
     shared: splitList(flags.share) ?? (role === 'admin' ? [] : base.shared),
     build_node: flags.buildNode?.trim() ?? base.build_node,
-    interval: interval === undefined ? base.interval : parseDuration('--interval', interval),
+    interval: interval === undefined ? base.interval : parseInterval(interval),
     ca_certificate: caFile === undefined ? base.ca_certificate : caFile && io.readFile(caFile),
     web_url: flags.webUrl ?? base.web_url,
   };
@@ -108,6 +112,9 @@ export async function buildFollowRequest(
     },
   };
 }
+
+const parseInterval = (text: string): number =>
+  text === '' || text === ADAPTIVE_INTERVAL ? 0 : parseDuration('--interval', text);
 
 async function readToken(io: Io, file: string): Promise<string> {
   const token = (file === '-' ? await io.readSecret('Token: ') : io.readFile(file)).trim();

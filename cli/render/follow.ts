@@ -1,8 +1,8 @@
 /** The output of `swarm stack follow`. */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { formatSpan } from '../../lib/format.js';
-import { formatDuration } from '../../lib/units.js';
 import { computeKeyFingerprint, parseGitRemote } from '../../model/follow/remote.js';
+import { formatPollInterval } from '../../model/follow/spec.js';
 import {
   describeFollowAttempt,
   describeFollowSource,
@@ -46,7 +46,7 @@ export function renderFollow(follow: StackFollow, now: Millis): string {
     Profiles: spec.profiles.join(', '),
     Role: [spec.role, ...spec.shared].join(', with '),
     'Builds on': spec.build_node || 'the leader',
-    Interval: formatDuration(spec.interval),
+    Interval: formatPollInterval(spec),
     'Host key': describeHostKey(follow),
     'Deploy key': follow.deploy_key,
     Token: follow.has_token ? 'stored' : '',
@@ -84,7 +84,7 @@ export function toFollowJson(follow: StackFollow): object {
   return {
     stack: follow.id,
     ...spec,
-    interval: formatDuration(spec.interval),
+    interval: formatPollInterval(spec),
     state: getFollowState(follow),
     ...getFollowDetails(follow),
     commit: attempt?.commit ?? null,

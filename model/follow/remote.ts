@@ -46,6 +46,15 @@ export function parseGitRemote(url: string): GitRemote {
 export const findTokenUser = ({ user, host }: GitRemote): string =>
   unescape(user) || (host === 'bitbucket.org' ? 'x-token-auth' : 'x-access-token');
 
+export type DeployKeyType = 'ed25519' | 'rsa';
+
+/** Azure DevOps accepts only RSA. On a company's own server, its repositories have "_git" in their path. */
+export function chooseDeployKeyType(url: string): DeployKeyType {
+  const isAzure =
+    /^(ssh\.dev\.azure|vs-ssh\.visualstudio)\.com$/.test(parseGitRemote(url).host) || url.includes('/_git/');
+  return isAzure ? 'rsa' : 'ed25519';
+}
+
 export const isSameServer = (a: GitRemote, b: GitRemote): boolean =>
   a.protocol === b.protocol && a.host === b.host && a.port === b.port;
 

@@ -45,7 +45,7 @@ test('settings get their defaults, and one spelling', () => {
   });
   assert.deepEqual(
     [spec.url, spec.branch, spec.folder, spec.compose_files, spec.interval],
-    ['https://example.com/shop', 'main', 'apps/shop', ['../all.yml'], 60e9],
+    ['https://example.com/shop', 'main', 'apps/shop', ['../all.yml'], 0],
   );
   assert.equal(normalize({ branch: 'refs/heads/größe/$(id)' }).branch, 'größe/$(id)');
   assert.equal(normalize({ folder: './' }).folder, '');

@@ -10,6 +10,15 @@ import { normalizeWebUrl } from './web-address.js';
 
 export const DEFAULT_BRANCH = 'main';
 const NANOS_PER_MILLI = 1e6;
+/** How the command spells the interval 0, with which polls adapt to activity. */
+export const ADAPTIVE_INTERVAL = 'auto';
+/** From this level on, a stack without `--interval` is stored with the interval 0. */
+export const ADAPTIVE_POLLS_LEVEL = 24;
+/** What 0.24.0 stores for a stack without `--interval`. Its leader would take 0 for polls without a pause. */
+export const FORMER_DEFAULT_INTERVAL = 60_000 * NANOS_PER_MILLI;
+
+export const formatPollInterval = ({ interval }: FollowSpec): string =>
+  interval === 0 ? ADAPTIVE_INTERVAL : formatDuration(interval);
 
 const createFieldError = (field: string, value: string, expected: string): Error =>
   swarmError('INVALID_FIELD', { field, value: value.slice(0, 200), expected });
@@ -30,7 +39,7 @@ export function normalizeFollowSpec(stack: string, spec: FollowSpec): FollowSpec
     folder,
     compose_files: spec.compose_files.map((path) => normalizePath('Compose file', folder, path)),
     env_files: spec.env_files.map((path) => normalizePath('env file', folder, path)),
-    interval: normalizeInterval(spec.interval),
+    interval: checkInterval(spec.interval),
   };
 }
 
@@ -50,9 +59,8 @@ function normalizePath(field: string, base: string, text: string): string {
   return path;
 }
 
-function normalizeInterval(interval: number): number {
+function checkInterval(interval: number): number {
   const [min, max] = [limits.follow_interval_ms_min * NANOS_PER_MILLI, limits.follow_interval_ms_max * NANOS_PER_MILLI];
-  if (interval === 0) return limits.follow_interval_ms * NANOS_PER_MILLI;
-  if (interval >= min && interval <= max) return interval;
+  if (interval === 0 || (interval >= min && interval <= max)) return interval;
   throw createFieldError('interval', formatDuration(interval), `${formatDuration(min)} to ${formatDuration(max)}`);
 }

@@ -11,7 +11,7 @@ import type { Log } from '../../lib/log.js';
 import { LiveLogs } from '../../manager/services/follows/live-logs.js';
 import type { CommitCheckout, DeployKey, FollowRunner } from '../../manager/services/follows/runner.js';
 import { listUnfetchedPaths } from '../../model/follow/listings.js';
-import { parseGitRemote, type GitRemote } from '../../model/follow/remote.js';
+import { parseGitRemote, type DeployKeyType, type GitRemote } from '../../model/follow/remote.js';
 import type { StackFollow } from '../../proto/types.js';
 import type { SwarmdOptions } from '../daemon/options.js';
 import { getCheckoutsFolder } from '../state/directory.js';
@@ -67,8 +67,8 @@ export class HostFollowRunner implements FollowRunner {
       if (existsSync(folder)) await this.#remove(folder);
   }
 
-  generateDeployKey(comment: string, signal: AbortSignal): Promise<DeployKey> {
-    return this.#withPrivateFolder((folder) => generateDeployKey(this.#options, { folder, comment }, signal));
+  generateDeployKey(comment: string, type: DeployKeyType, signal: AbortSignal): Promise<DeployKey> {
+    return this.#withPrivateFolder((folder) => generateDeployKey(this.#options, { folder, comment, type }, signal));
   }
 
   scanHostKeys(remote: GitRemote, signal: AbortSignal): Promise<string[]> {

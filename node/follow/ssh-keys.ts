@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { DeployKey } from '../../manager/services/follows/runner.js';
-import type { GitRemote } from '../../model/follow/remote.js';
+import type { DeployKeyType, GitRemote } from '../../model/follow/remote.js';
 import {
   createMissingProgramError,
   describeFailure,
@@ -19,10 +19,10 @@ const KEY_TYPES = ['ssh-ed25519', 'ecdsa-sha2-nistp256', 'ecdsa-sha2-nistp384', 
 /** `folder` is private, and the caller removes it. */
 export async function generateDeployKey(
   host: ProgramHost,
-  { folder, comment }: { folder: string; comment: string },
+  { folder, comment, type }: { folder: string; comment: string; type: DeployKeyType },
   signal: AbortSignal,
 ): Promise<DeployKey> {
-  const argv = ['ssh-keygen', '-q', '-t', 'ed25519', '-N', '', '-C', comment, '-f', 'key'];
+  const argv = ['ssh-keygen', '-q', '-t', type, '-N', '', '-C', comment, '-f', 'key'];
   const result = await runProgram(host, argv, { cwd: folder, timeout: limits.follow_poll_ms, signal });
   if (result.code === NOT_FOUND_CODE) throw createMissingProgramError('ssh-keygen', 'ssh');
   if (result.code !== 0) throw swarmError('INTERNAL', { detail: `ssh-keygen has failed: ${describeFailure(result)}` });

@@ -4,6 +4,7 @@ import type { Migration } from './migration.js';
 import { ROLE_NAMES } from './steps/access.js';
 import { CLUSTER_DEFAULTS, INGRESS_NETWORK } from './steps/cluster.js';
 import { FOLDER_VERSIONS, FORMER_STANDBYS, PASSWORD_EXPOSURES } from './steps/data.js';
+import { POLL_INTERVALS } from './steps/follows.js';
 import { toStateMigration } from './steps/services.js';
 import { DOWN_TIMES, INCIDENT_TITLES, REASON_CODES, STATUS_LENGTHS } from './steps/statuses.js';
 import { DATASETS } from './steps/datasets.js';
@@ -23,5 +24,6 @@ export const MIGRATIONS: readonly Migration[] = [
   // 0.25.0, at level 24
   CLUSTER_DEFAULTS,
   ROLE_NAMES,
+  POLL_INTERVALS,
   DATASETS,
 ];

@@ -36,6 +36,8 @@ interface StackPolls {
   lastStart: Millis;
   lastOwnStart: Millis;
   checksServed: number;
+  /** On the wall clock. */
+  requestedAt: Millis;
   hasFailed: boolean;
 }
 
@@ -47,10 +49,12 @@ interface ServerPolls {
   slowdown: { interval: Millis; until: Millis };
 }
 
-/** Every write to the record is activity: a commit, its result, or a user's request. */
-export function computePollInterval({ spec, updated_at, fetch_failure }: StackFollow, now: Millis): Millis {
+/** Activity is a commit, its result, or a user's request. Only the leader that has served a request knows its time. */
+function computePollInterval(follow: StackFollow, requestedAt: Millis, now: Millis): Millis {
+  const { spec, created_at, attempt, fetch_failure } = follow;
   const clamp = (ms: Millis, min: Millis, max: Millis): Millis => Math.min(Math.max(ms, min), max);
-  const quietShare = (now - parseTime(updated_at)) / QUIET_AFTER;
+  const activeAt = Math.max(requestedAt, parseTime(attempt ? attempt.ended_at || attempt.started_at : created_at));
+  const quietShare = (now - activeAt) / QUIET_AFTER;
   const interval = nanosToMillis(spec.interval) || clamp(quietShare * QUIET_INTERVAL, ACTIVE_INTERVAL, QUIET_INTERVAL);
   if (!fetch_failure) return interval;
   return Math.max(interval, clamp(now - parseTime(fetch_failure.since), BACKOFF_MIN, BACKOFF_MAX));
@@ -78,7 +82,10 @@ export class PollSchedule {
       if (isCheckRequested(follow) && stack.checksServed !== follow.checks_requested) return follow;
       if (server.running >= SERVER_POLLS_MAX) continue;
       const isSlowed = follow.spec.interval === 0 && time.monotonic < server.slowdown.until;
-      const interval = Math.max(computePollInterval(follow, time.now), isSlowed ? server.slowdown.interval : 0);
+      const interval = Math.max(
+        computePollInterval(follow, stack.requestedAt, time.now),
+        isSlowed ? server.slowdown.interval : 0,
+      );
       const start = Math.max(
         stack.lastStart + interval,
         server.lastStart + Math.min(SERVER_GAP * 2 ** server.failures, QUIET_INTERVAL),
@@ -92,9 +99,16 @@ export class PollSchedule {
   }
 
   /** Returns the other stacks that learn the head from this poll, as those of one repository with many folders do. */
-  recordStart(follow: StackFollow, candidates: readonly StackFollow[], at: Millis): StackFollow[] {
+  recordStart(
+    follow: StackFollow,
+    candidates: readonly StackFollow[],
+    { now, monotonic: at }: PollTime,
+  ): StackFollow[] {
     const server = this.#getServer(follow);
-    Object.assign(this.#getStack(follow), { lastStart: at, lastOwnStart: at, checksServed: follow.checks_requested });
+    const stack = this.#getStack(follow);
+    if (isCheckRequested(follow) && stack.checksServed !== follow.checks_requested) stack.requestedAt = now;
+    stack.lastStart = stack.lastOwnStart = at;
+    stack.checksServed = follow.checks_requested;
     server.running++;
     server.lastStart = this.#lastStart = at;
     const others = candidates.filter((other) => {
@@ -137,7 +151,10 @@ export class PollSchedule {
   #getStack({ id, created_at: createdAt }: StackFollow): StackPolls {
     const known = this.#stacks.get(id);
     if (known?.createdAt === createdAt) return known;
-    const stack = { createdAt, lastStart: -Infinity, lastOwnStart: -Infinity, checksServed: -1, hasFailed: false };
+    const stack = {
+      ...{ createdAt, checksServed: -1, hasFailed: false },
+      ...{ lastStart: -Infinity, lastOwnStart: -Infinity, requestedAt: -Infinity },
+    };
     this.#stacks.set(id, stack);
     return stack;
   }

@@ -58,17 +58,17 @@ export class BranchPoller extends KeyedLoop<BranchPollerOptions> {
     this.#schedule.retain(follows);
     const candidates = follows.filter(({ id, pause }) => pause?.cause !== 'removal' && !this.#running.has(id));
     if (this.#running.size < limits.follow_polls_max) {
-      const next = this.#schedule.findNext(candidates, { now: clock.now(), monotonic: clock.monotonic() });
-      if (typeof next !== 'number') this.#startPoll(next, candidates);
+      const time = { now: clock.now(), monotonic: clock.monotonic() };
+      const next = this.#schedule.findNext(candidates, time);
+      if (typeof next !== 'number') this.#startPoll(next, this.#schedule.recordStart(next, candidates, time));
       else if (next < Infinity) this.enqueueAfter(KEY, next);
     }
     return Promise.resolve();
   }
 
-  #startPoll(follow: StackFollow, candidates: readonly StackFollow[]): void {
+  #startPoll(follow: StackFollow, others: readonly StackFollow[]): void {
     const { jobs } = this;
     if (jobs.signal.aborted) return;
-    const others = this.#schedule.recordStart(follow, candidates, this.options.clock.monotonic());
     this.#running.set(follow.id, follow);
     const onEnd = (): void => {
       this.#running.delete(follow.id);

@@ -5,8 +5,14 @@ import { swarmError } from '../../../lib/errors.js';
 import { compareNaturally } from '../../../lib/human.js';
 import { limits } from '../../../lib/limits.js';
 import type { ClusterCall } from '../../../model/cluster-api.js';
-import { computeKeyFingerprint, isSameServer, parseGitRemote, type GitRemote } from '../../../model/follow/remote.js';
-import { normalizeFollowSpec } from '../../../model/follow/spec.js';
+import {
+  chooseDeployKeyType,
+  computeKeyFingerprint,
+  isSameServer,
+  parseGitRemote,
+  type GitRemote,
+} from '../../../model/follow/remote.js';
+import { ADAPTIVE_POLLS_LEVEL, FORMER_DEFAULT_INTERVAL, normalizeFollowSpec } from '../../../model/follow/spec.js';
 import { isAttemptInProgress } from '../../../model/follow/state.js';
 import { findWebAddress } from '../../../model/follow/web-address.js';
 import { validateStackName } from '../../../model/stack/name.js';
@@ -14,6 +20,7 @@ import { makeStackFollow } from '../../../proto/follow-objects.js';
 import type { ControlStackFollowRequest } from '../../../proto/gen/swarm/v1/ControlStackFollowRequest.js';
 import type { FollowStackRequest } from '../../../proto/gen/swarm/v1/FollowStackRequest.js';
 import type { StackFollow } from '../../../proto/types.js';
+import { getClusterLevel } from '../../rules/objects/levels.js';
 import { redactStackFollow } from '../../rules/objects/redact.js';
 import { resolveNode } from '../../rules/objects/resolve.js';
 import { checkCount, checkKnownEnum, fieldError } from '../../rules/validate/errors.js';
@@ -58,9 +65,11 @@ export class FollowApi {
   async follow(request: FollowStackRequest, { signal }: ClusterCall): Promise<StackFollow> {
     const { store, clock } = this.#options;
     const id = validateStackName(request.stack);
-    const settings = await this.#resolveSettings(request, signal);
+    const resolved = await this.#resolveSettings(request, signal);
     const build = (view: StoreView): StackFollow => {
       const stored = view.stackFollows.get(id);
+      const fallback = getClusterLevel(view) < ADAPTIVE_POLLS_LEVEL ? FORMER_DEFAULT_INTERVAL : 0;
+      const settings = { ...resolved, spec: { ...resolved.spec, interval: resolved.spec.interval || fallback } };
       if (stored) return withRetry({ ...withAttemptCancelled(stored, clock.now()), ...settings, approval: null });
       checkCount('followed stacks', [...view.stackFollows.values(), id], limits.followed_stacks_max);
       return withRetry(makeStackFollow({ id, ...settings, epoch: getRecoveryEpoch(view) }));
@@ -112,8 +121,10 @@ export class FollowApi {
     const usesSsh = remote.protocol === 'ssh';
     const hostKey = usesSsh ? await this.#pinHostKey(request, remote, forSameServer?.host_key, signal) : '';
     const storedKey = { publicKey: stored?.deploy_key ?? '', privateKey: stored?.credentials?.ssh_key ?? '' };
-    const needsKey = usesSsh && storedKey.publicKey === '' && !request.dry_run;
-    const key = needsKey ? await this.#sshKeys.generateDeployKey(`swarm-${stack}`, signal) : storedKey;
+    const type = chooseDeployKeyType(spec.url);
+    const isKeyRefused = type === 'rsa' && !storedKey.publicKey.startsWith('ssh-rsa ') && !forSameServer?.attempt;
+    const needsKey = usesSsh && (storedKey.publicKey === '' || isKeyRefused) && !request.dry_run;
+    const key = needsKey ? await this.#sshKeys.generateDeployKey(`swarm-${stack}`, type, signal) : storedKey;
     return {
       spec,
       credentials: { ssh_key: usesSsh ? key.privateKey : '', token, registry_logins: Object.fromEntries(logins) },

@@ -1,7 +1,7 @@
 /** What following a branch needs from the manager's host: git, ssh, and a client that deploys. */
 import type { Duplex } from 'node:stream';
 import type { CommitDeployJob, CommitDeployResult } from '../../../model/follow/job.js';
-import type { GitRemote } from '../../../model/follow/remote.js';
+import type { DeployKeyType, GitRemote } from '../../../model/follow/remote.js';
 import type { GrantHolder } from '../../../proto/rpc/caller.js';
 import type { GitCommit, StackFollow } from '../../../proto/types.js';
 import type { LiveLogs } from './live-logs.js';
@@ -14,7 +14,7 @@ export interface DeployKey {
 }
 
 export interface SshKeyTools {
-  generateDeployKey(comment: string, signal: AbortSignal): Promise<DeployKey>;
+  generateDeployKey(comment: string, type: DeployKeyType, signal: AbortSignal): Promise<DeployKey>;
   /** Returns the server's keys as "TYPE BASE64", the best first. Throws if there is none. */
   scanHostKeys(remote: GitRemote, signal: AbortSignal): Promise<string[]>;
 }

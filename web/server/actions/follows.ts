@@ -1,6 +1,5 @@
 /** The web UI's actions for `swarm stack follow`. */
 import * as v from 'valibot';
-import { millisToNanos } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { formatShortList } from '../../../lib/short-list.js';
@@ -172,9 +171,7 @@ function formatFollowCommand({ id, spec, host_key }: StackFollow, { token }: Fol
     ...repeat('--profile', spec.profiles),
     ...repeat('--share', spec.shared),
     ...repeat('--build-node', [spec.build_node]),
-    ...(spec.interval === millisToNanos(limits.follow_interval_ms)
-      ? []
-      : ['--interval', formatDuration(spec.interval)]),
+    ...(spec.interval === 0 ? [] : ['--interval', formatDuration(spec.interval)]),
     ...repeat('--web-url', [spec.web_url]),
     ...(spec.ca_certificate === '' ? [] : ['--ca-file', 'FILE']),
     ...(spec.role === 'admin' ? ['--role', 'admin'] : []),
