@@ -138,6 +138,7 @@ const DEFAULT_CALL_OPTIONS: { [Method in ClusterMethod]?: OptionsFactory<Method>
   removeDnsZone: () => ({ checkCommand: 'swarm dns ls' }),
   setSilence: () => ({ checkCommand: 'swarm alert silences' }),
   endSilence: () => ({ checkCommand: 'swarm alert silences' }),
+  shareWithStack: () => ({ checkCommand: 'swarm stack share' }),
   revokeGrants: () => ({ checkCommand: 'swarm access ls' }),
 };
 

@@ -203,6 +203,7 @@ interface ResponseOverrides {
   ListStackFollowsResponse: { follows: StackFollow[] };
   ListStackRevisionsResponse: { revisions: StackRevision[]; recoverable: ObjectName[] };
   ListVolumesResponse: { volumes: Volume[] };
+  ShareWithStackResponse: { items: string[]; retried: StackFollow | null };
 
   ServiceLogsResponse: ServiceLogsResponseInput;
   VerifyNetworksResponse: VerifyNetworksResponseInput;

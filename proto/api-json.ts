@@ -189,6 +189,7 @@ const NEVER_SHOWN = new Set([
   'base_set',
   'last_outage',
   'log_purges',
+  'shares',
   'maintenance',
 ]);
 

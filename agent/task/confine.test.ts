@@ -30,7 +30,8 @@ function setUp(creator: string | undefined, confinement: ConfinementInput | null
 }
 
 test("a confined task is rejected if its volume has another stack's label", async () => {
-  const message = /mounts the volume shop_db_data, which the stack shop_db has created.*--share volume:shop_db_data/;
+  const message =
+    /mounts the volume shop_db_data, which the stack shop_db has created.*stack share shop volume:shop_db_data/;
   for (const step of setUp('shop_db', {})) await assert.rejects(step(), { code: 'UNCONFINED', message });
   for (const step of setUp('shop_db', {}, 'shop_db_{{.Node.ID}}')) await assert.rejects(step(), /shop_db_n1, which/);
 });

@@ -74,6 +74,11 @@ export const stackVerbs: readonly CommandVerb[] = [
   verb('rollback', 'Roll back a stack to an earlier revision', () => import('../commands/stack/rollback.js')),
   verb('services', 'List the services in the stack', () => import('../commands/stack/services.js')),
   {
+    name: 'share',
+    description: 'Let the role deploy use a host folder or more in a stack, or list that',
+    load: async () => (await import('../commands/stack/share.js')).addStackShare,
+  },
+  {
     name: 'start',
     description: 'Start the stopped services of a stack',
     load: async () => (await import('../commands/stack/stop-start.js')).addStackStart,
@@ -82,6 +87,11 @@ export const stackVerbs: readonly CommandVerb[] = [
     name: 'stop',
     description: 'Stop all services of a stack, and keep everything else',
     load: async () => (await import('../commands/stack/stop-start.js')).addStackStop,
+  },
+  {
+    name: 'unshare',
+    description: 'Withdraw what is shared with a stack',
+    load: async () => (await import('../commands/stack/share.js')).addStackUnshare,
   },
 ];
 

@@ -11,6 +11,9 @@ export const READ_ONLY_VERBS = ['ls', 'ps', 'inspect', 'logs', 'history'];
 /** By their reasons. The name of a group stands for all its commands. */
 export const EXCLUSIONS: Readonly<Record<string, readonly string[]>> = {
   'They change who may do what, and no task or data': ['access', 'api', 'context'],
+  'They only allow mounts. Commits have the role admin for the options of volumes, and simulated hosts have no links': [
+    ...['stack share', 'stack unshare'],
+  ],
   'They need a service outside the swarm, and change no task or data': ['alert', 'dns'],
   'The simulator has no certificates, and does not encrypt what managers store': ['ca', 'unlock', 'unlock-key'],
   'They need SSH or systemd. The faults restart daemons': [...['node add', 'start-daemon', 'restart-daemon']],

@@ -40,6 +40,10 @@ export const questionErrors = {
     '{changes}. To go on without that protection, run swarm with --accept route-exposed',
     'Go on without that protection?',
   ),
+  HOST_ACCESS: defineQuestion(
+    '{changes}. To share that anyway, run swarm with --accept host-access',
+    'Share that anyway?',
+  ),
   AMBIGUOUS_NAME: defineQuestion(
     '{changes}. To go on with that name, run swarm with --accept ambiguous-name',
     'Go on with that name?',

@@ -15,4 +15,8 @@ export const accessLimits = {
    * those stacks that the grant may use (`--share`).
    */
   grant_names_max: 100,
+  /** The shares of one stack (`swarm stack share`). Each of its confined tasks has a copy of them. */
+  stack_shares_max: 100,
+  /** The shares of all stacks, which one object of the store holds. */
+  shares_max: 1_000,
 } as const;

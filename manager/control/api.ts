@@ -87,6 +87,7 @@ import { syncAndAuthorize } from './authorize.js';
 import { readFollowLog, type FollowLogOptions } from './follow-log.js';
 import { getHealth, type HealthOptions } from './health.js';
 import { SettingsApi } from './settings.js';
+import { shareWithStack } from './stack-shares.js';
 import { routeDiagnostics, planReboot, updateNode, type LeaderForwardingOptions } from './leader-forwarding.js';
 import { createTaskContainers, type TaskContainerOptions } from './task-containers.js';
 import { serveWatch } from './watch.js';
@@ -235,18 +236,16 @@ function createHandlers(options: ClusterApiOptions): Handlers {
     planReboot: (request, call) => planReboot(request, options, call),
 
     createService: (request, call) =>
-      writeWithFreshHostPaths(
-        options,
-        findRestrictedHolder(call.caller) ? [] : [request.spec],
-        call.signal,
-        (refresh) => services.create(request, call.author, refresh, createQuestionFinder(options, call)),
+      writeWithFreshHostPaths(options, [request.spec], call.signal, (refresh) =>
+        services.create(request, call.author, refresh, createQuestionFinder(options, call)),
       ),
     listServices: (request) => ({ services: services.list(request) }),
     getService: ({ ref }) => services.get(ref),
     updateService: (request, call) =>
       writeWithFreshHostPaths(
         options,
-        findRestrictedHolder(call.caller) ? [] : [request.spec],
+        // The role `deploy` may learn only of paths that it may mount, and a rollback's specification is not checked.
+        request.rollback && findRestrictedHolder(call.caller) ? [] : [request.spec],
         call.signal,
         (refresh) => services.update(request, call.author, refresh, createQuestionFinder(options, call)),
       ),
@@ -285,7 +284,7 @@ function createHandlers(options: ClusterApiOptions): Handlers {
     deployStack: async (request, call) => {
       const { author, signal, caller } = call;
       const holder = findRestrictedHolder(caller);
-      const specs = holder ? [] : request.services.map(({ spec }) => spec);
+      const specs = request.services.map(({ spec }) => spec);
       const questions = await createQuestionFinder(options, call)(toDeployProposal(store.view, request));
       const deploy = (refresh: HostPathRefresher) => stacks.deploy(request, author, holder, refresh, questions);
       return { revision: await writeWithFreshHostPaths(options, specs, signal, deploy) };
@@ -310,14 +309,12 @@ function createHandlers(options: ClusterApiOptions): Handlers {
       );
     },
     preview: async (request, call) => {
-      const { signal, caller } = call;
-      // Only an administrator may learn which bind mount sources exist on the hosts. `withFreshHostPaths` asks the
-      // nodes about those in `specs`.
-      const specs = findRestrictedHolder(caller) ? [] : request.specs.map(makeServiceSpec);
+      const { signal } = call;
+      const specs = request.specs.map(makeServiceSpec);
       const predict = async () => {
         const [withPaths, filled] = await Promise.all([
           withFreshHostPaths(options, store.view, specs, signal),
-          fetchFilledVolumes(options, store.view, specs, signal),
+          fetchFilledVolumes(options, store.view, findRestrictedHolder(call.caller) ? [] : specs, signal),
         ]);
         return runInSlices(
           previewServiceChanges(withFilledVolumes(withPaths, filled), request, clock.now()),
@@ -388,6 +385,7 @@ function createHandlers(options: ClusterApiOptions): Handlers {
     addGrant: (request, { author }) => grants.addLink(request, author),
     addCertificate: ({ grant, csr }, { author }) => grants.addCertificate(grant, csr, author),
     revokeGrants: async (request) => ({ grants: await grants.revoke(request) }),
+    shareWithStack: (request) => shareWithStack(options, request),
 
     createBackupTarget: (request, { signal }) => backupTargets.create(request, signal),
     listBackupTargets: () => ({ targets: backupTargets.list() }),

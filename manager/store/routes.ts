@@ -81,7 +81,8 @@ export function findReservedRoute(
   const reserved = listForeignReservations(revisions, (stack) => coversStack(confinement.stacks, stack)).find(
     ({ route }) => gained.has(getRouteKey(route)),
   );
-  return reserved && createRouteReservedError(reserved, reserved.route.host);
+  const stack = spec.labels[STACK_LABEL] ?? confinement.stacks[0] ?? '';
+  return reserved && createRouteReservedError(reserved, reserved.route.host, stack);
 }
 
 function findProxyPortConflict(

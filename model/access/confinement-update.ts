@@ -12,7 +12,7 @@ import { listVolumeSources } from './volume-owners.js';
 
 /**
  * Returns the confinement after the change, or null if the service is not confined. A rollback to a confined version
- * keeps the service confined. Any other change that adds something the role may never do ends the confinement.
+ * keeps the service confined. Any other change that takes more from the host than is shared ends the confinement.
  * Otherwise the volumes and routes that the change adds are recorded as allowed. `rollbackRevisions`: the service's
  * stored versions if the change is a rollback, and otherwise empty.
  */
@@ -24,8 +24,14 @@ export function computeNextConfinement(
   if (!stored) return null;
   const { spec, confinement } = stored;
   const restoredConfinement = rollbackRevisions.findLast((revision) => isSameVersion(revision.spec, next))?.confinement;
-  if (restoredConfinement) return allowAddedRoutes(confinement ?? restoredConfinement, spec, next);
-  if (!confinement || listAdded(listServiceViolations(spec), listServiceViolations(next)).length > 0) return null;
+  if (restoredConfinement) {
+    const shares = [...new Set([...(confinement?.shares ?? []), ...restoredConfinement.shares])];
+    return allowAddedRoutes({ ...(confinement ?? restoredConfinement), shares }, spec, next);
+  }
+  if (!confinement) return null;
+  const listViolations = (version: ServiceSpec): string[] =>
+    listServiceViolations(version, confinement.shares).map(({ share, text }) => share ?? text);
+  if (listAdded(listViolations(spec), listViolations(next)).length > 0) return null;
   const addedSources = listAdded(listVolumeSources(spec), listVolumeSources(next));
   const withAddedSources = (sources: readonly string[]): string[] => [...new Set([...sources, ...addedSources])];
   const inherited_volumes = withAddedSources(confinement.inherited_volumes);

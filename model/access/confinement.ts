@@ -1,11 +1,12 @@
 /**
  * The rules that confine users with the limited role `deploy` to their own stacks: their specifications may contain
  * nothing that reaches a node's host or another stack. Every field of a specification has a rule, so the compiler
- * demands a decision for each new field. A rule returns two kinds of findings: violations, which are always forbidden,
- * and uses of resources, for which the caller must still check who owns them.
+ * demands a decision for each new field. A rule returns three kinds of findings: violations, which are always forbidden,
+ * uses of the host, which need a share, and uses of resources, for which the caller must still check who owns them.
  */
 import { shellQuote } from '../../lib/shell-quote.js';
 import { makeVolumePolicy } from '../../proto/blank.js';
+import { makeServiceSpec } from '../../proto/objects.js';
 import type {
   ContainerSpec,
   Mount,
@@ -19,17 +20,15 @@ import { STANDBY_STACK_LABEL } from '../labels.js';
 import { isEngineNetwork } from '../network/needs.js';
 import { listRouteSecrets, type SecretIdentity } from '../route/secrets.js';
 import { listLocalVolumes } from '../service/local-volumes.js';
+import { isGpuRuntime } from '../service/unprivileged.js';
 import { isCoveredByStackBackup } from '../stack/backup.js';
-
-/**
- * The kinds of resources that an administrator can share with a user (`--share KIND:NAME`). `host` is the host name of
- * an HTTP route, and `target` a backup target.
- */
-export const SHARED_KINDS = ['network', 'secret', 'config', 'volume', 'port', 'host', 'target'] as const;
+import { checkBindMount, checkCapability, checkDevice, type HostUse } from './host-uses.js';
+import type { MissingRight } from './missing-rights.js';
+import { coversShare, GPU_SHARE, HOST_NETWORK_SHARE, type OBJECT_SHARE_KINDS } from './shares.js';
 
 /** A resource that a specification refers to. Only the store knows which stack owns the resource. */
 export interface ResourceUse {
-  kind: Exclude<(typeof SHARED_KINDS)[number], 'host'> | 'service';
+  kind: Exclude<(typeof OBJECT_SHARE_KINDS)[number], 'host'> | 'service';
   name: string;
   /** If set, the id identifies the object instead of the name. */
   id?: string;
@@ -43,8 +42,11 @@ export interface ResourceUse {
   isJoined?: boolean;
 }
 
-/** Either a violation, which is never allowed (a text such as "adds capabilities"), or the use of a resource. */
-export type ConfinementFinding = string | ResourceUse;
+/** A violation, which is never allowed (a text such as "is privileged"), or a use of the host or of a resource. */
+export type ConfinementFinding = string | HostUse | ResourceUse;
+
+export const isResourceUse = (finding: ConfinementFinding): finding is ResourceUse =>
+  typeof finding === 'object' && 'kind' in finding;
 
 type FieldRule<Value> = (value: Value, spec: ServiceSpec) => readonly ConfinementFinding[];
 type FieldRules<Message> = { readonly [Key in keyof Message]-?: FieldRule<Message[Key]> };
@@ -61,6 +63,9 @@ const allowOnly =
   (key: string, ...allowed: string[]) =>
   (value: string): ConfinementFinding[] =>
     forbidIf(value !== '' && !allowed.includes(value), `has "${key}: ${value}"`);
+
+const useGpuIf = (condition: boolean): ConfinementFinding[] =>
+  condition ? [{ share: GPU_SHARE, text: 'uses a GPU' }] : [];
 
 function applyRules<Message extends object>(
   rules: FieldRules<Message>,
@@ -112,17 +117,21 @@ const CONTAINER_RULES: FieldRules<ContainerSpec> = {
   },
   sysctls: (sysctls) => Object.keys(sysctls).flatMap((key) => forbidIf(!/^net(\.[\w-]+)+$/.test(key), `sets ${key}`)),
   oom_score_adj: (score) => forbidIf(score < 0, 'has an oom_score_adj below 0'),
-  capability_add: forbidIfSet('adds capabilities'),
+  capability_add: (names) => names.flatMap(checkCapability),
   privileged: forbidIfSet('is privileged'),
-  devices: forbidIfSet('uses devices'),
-  device_cgroup_rules: forbidIfSet('uses devices'),
-  device_requests: forbidIfSet('uses devices'),
+  devices: (devices) => devices.map(({ path_on_host }) => checkDevice(path_on_host)),
+  device_cgroup_rules: forbidIfSet('has device_cgroup_rules'),
+  // Another driver, such as "cdi", can attach any device or folder that the host has described.
+  device_requests: (requests) =>
+    requests.flatMap(({ driver }) =>
+      driver === '' || isGpuRuntime(driver) ? useGpuIf(true) : [`uses devices of the driver ${driver}`],
+    ),
   pid_mode: allowOnly('pid'),
   ipc_mode: allowOnly('ipc', 'none', 'private', 'shareable'),
   userns_mode: allowOnly('userns_mode'),
   cgroupns_mode: allowOnly('cgroup', 'private'),
   cgroup_parent: allowOnly('cgroup_parent'),
-  runtime: allowOnly('runtime'),
+  runtime: (runtime) => (runtime === 'nvidia' ? useGpuIf(true) : allowOnly('runtime')(runtime)),
   storage_opt: forbidIfSet('has storage_opt'),
   annotations: forbidIfSet('has annotations, which runtimes take as settings'),
 };
@@ -136,10 +145,7 @@ const TASK_RULES: FieldRules<TaskSpec> = {
   // A task gets the ids of its generic resources in an environment variable, which GPU runtimes act on.
   resources: (resources) =>
     (resources?.reservations?.generic_resources ?? []).flatMap((resource) =>
-      forbidIf(
-        /gpu/i.test((resource.discrete_resource_spec ?? resource.named_resource_spec)?.kind ?? ''),
-        'reserves a GPU',
-      ),
+      useGpuIf(/gpu/i.test((resource.discrete_resource_spec ?? resource.named_resource_spec)?.kind ?? '')),
     ),
   container_spec: (container, spec) => applyRules(CONTAINER_RULES, container, spec),
   log_driver: (driver) =>
@@ -198,24 +204,27 @@ const SERVICE_RULES: FieldRules<ServiceSpec> = {
 export const listConfinementFindings = (spec: ServiceSpec): ConfinementFinding[] =>
   applyRules(SERVICE_RULES, spec, spec);
 
-/** Returns what is never allowed, regardless of who owns the resources that the service uses. */
-export const listServiceViolations = (spec: ServiceSpec): string[] =>
-  listConfinementFindings(spec).filter((finding) => typeof finding === 'string');
+/** Returns what the service takes from its host beyond these shares, regardless of who owns the resources that it uses. */
+export const listServiceViolations = (spec: ServiceSpec, shares: readonly string[]): Omit<MissingRight, 'subject'>[] =>
+  listConfinementFindings(spec).flatMap((finding) => {
+    if (typeof finding === 'string') return { text: finding };
+    return isResourceUse(finding) || coversShare(shares, finding.share) ? [] : finding;
+  });
 
-export const adviseOnSharingResource = (kind: string, name: string): string =>
-  `An administrator can share that in a new certificate, by "swarm access add … --share ${shellQuote(`${kind}:${name}`)}"`;
+/** Whether a node of 0.24.0 would reject a confined task with this template, although the role may have it. */
+export const needsSharingNode = (task_template: TaskSpec): boolean =>
+  task_template.container_spec.mounts.some(({ type }) => type === 'bind') ||
+  task_template.container_spec.capability_add.length > 0 ||
+  listConfinementFindings(makeServiceSpec({ task_template })).some(
+    (each) => typeof each === 'object' && 'share' in each,
+  );
 
-/**
- * Explains the refusal of a mount that specifies no driver or options, but whose volume already exists with them on a
- * node.
- */
-export const explainVolumeDriverRefusal = (
-  subject: string,
-  volume: string,
-  node: string,
-): { why: string; remedy: string } => ({
-  why: `${subject} mounts the volume ${volume}, which has a driver or options on its node`,
-  remedy: `${adviseOnSharingResource('volume', volume)}, or remove it by "swarm volume rm --force ${shellQuote(`${node}:${volume}`)}"`,
+/** For a mount that specifies no driver or options, but whose volume already exists with them on a node. */
+export const describeDriverVolume = (subject: string, volume: string, node: string): MissingRight => ({
+  subject,
+  text: `mounts the volume ${volume}, which has a driver or options on its node`,
+  share: `volume:${volume}`,
+  remedy: `Or remove the volume by "swarm volume rm --force ${shellQuote(`${node}:${volume}`)}"`,
 });
 
 const ALLOWED_NETWORK_OPTIONS = ['encrypted', 'com.docker.network.driver.mtu'];
@@ -248,7 +257,8 @@ const checkLogOptions = (driver: TaskSpec['log_driver']): ConfinementFinding[] =
 
 function checkNetworkTarget(target: string): ConfinementFinding[] {
   if (!isEngineNetwork(target)) return [{ kind: 'network', name: target }];
-  return forbidIf(target !== 'none', `is in the network "${target}" of its node`);
+  const text = `is in the network "${target}" of its node`;
+  return target === 'host' ? [{ share: HOST_NETWORK_SHARE, text }] : forbidIf(target !== 'none', text);
 }
 
 const toSecretUse = ({ secret_id: id, secret_name: name }: SecretIdentity): ConfinementFinding => ({
@@ -260,15 +270,14 @@ const toSecretUse = ({ secret_id: id, secret_name: name }: SecretIdentity): Conf
 const checkPort = ({ published_port: port }: PortConfig): ConfinementFinding[] =>
   port === 0 ? [] : [{ kind: 'port', name: String(port) }];
 
-function checkMount(
-  { type, source, volume_options: volume, tmpfs_options: tmpfs }: Mount,
-  service: string,
-): ConfinementFinding[] {
+function checkMount(mount: Mount, service: string): ConfinementFinding[] {
+  const { type, source, volume_options: volume, tmpfs_options: tmpfs } = mount;
   const forbiddenOptions = (tmpfs?.options ?? [])
     .map(({ values }) => values.join('='))
     .filter((option) => !ALLOWED_TMPFS_OPTION.test(option));
   if (forbiddenOptions.length > 0) return forbiddenOptions.map((option) => `mounts a tmpfs with the option ${option}`);
   if (type === 'tmpfs' && source === '') return [];
+  if (type === 'bind') return checkBindMount(mount);
   if (type !== 'volume') return [`mounts ${source} of its node`];
   // With options, even the local driver can mount any folder of the host.
   const { name = '', options = {} } = volume?.driver_config ?? {};
@@ -280,7 +289,7 @@ function checkMount(
  * Returns the use of the named volume, or a violation if its name has a template that cannot be checked. A name that
  * varies by slot or node counts as a use of all names that begin with its fixed part.
  */
-function checkVolumeSource(source: string, service: string): ConfinementFinding {
+function checkVolumeSource(source: string, service: string): ResourceUse | string {
   const [name = '', ...suffixes] = source
     .replace(/\{\{ *\.Service\.Name *\}\}/g, () => service)
     .split(/\{\{ *\.(?:Task\.Slot|Node\.ID) *\}\}/);

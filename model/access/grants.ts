@@ -9,8 +9,8 @@ import { limits } from '../../lib/limits.js';
 import { ROLES } from '../../lib/roles.js';
 import { isStackPattern } from '../../lib/stack-patterns.js';
 import type { Cluster, Grant } from '../../proto/types.js';
-import { SHARED_KINDS } from './confinement.js';
 import { normalizeRole } from './roles.js';
+import { formatShareCommand, isHostShare, isObjectShare, OBJECT_SHARE_KINDS } from './shares.js';
 
 interface GrantStoreView {
   cluster(): Cluster | undefined;
@@ -31,9 +31,6 @@ export function validateHolderName(name: string): void {
 }
 
 const STACK_NAME = /^[a-zA-Z0-9][\w.-]{0,127}$/;
-const SHARED_RESOURCE = new RegExp(
-  String.raw`^((${SHARED_KINDS.filter((kind) => kind !== 'port').join('|')}):\w[\w.-]{0,254}|host:\*\.[\w.-]{1,251}|port:[1-9]\d{0,4})$`,
-);
 
 /**
  * Validates a grant's role, and for the role `deploy` the stacks that the user may change and the resources outside
@@ -54,13 +51,12 @@ export function validateGrantScope({ role, stacks, shared }: Pick<Grant, 'role' 
         stack,
         'the name of one stack, or a pattern such as "pr-*": letters, digits and "-", with "-*" at the end',
       );
-  for (const resource of shared)
-    if (!SHARED_RESOURCE.test(resource))
-      throw invalidFieldError(
-        '--share',
-        resource,
-        `KIND:NAME, such as network:proxy. The kinds are ${SHARED_KINDS.join(', ')}`,
-      );
+  for (const share of shared.filter((each) => !isObjectShare(each))) {
+    const expected = isHostShare(share)
+      ? `an object of the swarm. To share a part of the hosts, use "${formatShareCommand(stacks[0] ?? '', [share.slice(0, 100)])}"`
+      : `KIND:NAME, such as network:proxy. The kinds are ${OBJECT_SHARE_KINDS.join(', ')}`;
+    throw invalidFieldError('--share', share, expected);
+  }
 }
 
 /**

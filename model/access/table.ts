@@ -120,6 +120,7 @@ export const CLUSTER_CALL_ROLES = {
   addCertificate: 'admin',
   listGrants: 'admin',
   revokeGrants: 'admin',
+  shareWithStack: 'admin',
 
   createBackupTarget: 'admin',
   listBackupTargets: 'admin',

@@ -6,7 +6,7 @@
 import { coversStack } from '../../lib/stack-patterns.js';
 import type { Confinement, Service, ServiceSpec } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
-import { adviseOnSharingResource } from './confinement.js';
+import type { MissingRight } from './missing-rights.js';
 
 export interface MountedVolume {
   name: string;
@@ -57,12 +57,14 @@ export function isForeignVolume(
   );
 }
 
-export const explainForeignVolume = (
+export const describeForeignVolume = (
   subject: string,
   { name, creator }: Omit<MountedVolume, 'source'>,
-): { why: string; remedy: string } => ({
-  why: `${subject} mounts the volume ${name}, which the stack ${creator} has created`,
-  remedy: `Give the volume another name. ${adviseOnSharingResource('volume', name)}`,
+): MissingRight => ({
+  subject,
+  text: `mounts the volume ${name}, which the stack ${creator} has created`,
+  share: `volume:${name}`,
+  remedy: 'Or give the volume another name',
 });
 
 /** Whether a stack file would give this name to a volume of the stack. */

@@ -28,3 +28,5 @@ export const DATASETS_LEVEL = 24;
 export const DEFAULT_BACKUPS_LEVEL = 24;
 /** From this level on, backup sets include host folders, and a node backs them up and restores them. */
 export const FOLDER_BACKUPS_LEVEL = 24;
+/** From this level on, a node runs confined tasks with what is shared with their stack, and guards shared folders. */
+export const SHARES_LEVEL = 24;

@@ -33,6 +33,7 @@ export const FEATURES: readonly Feature[] = [
     indicators: ['RestoreStackRequest.data_only', 'StackOperation.data_only'],
   },
   { name: 'services that leave a copy together', level: 24, indicators: ['VolumeCopy.cause=left'] },
+  { name: 'stack share', level: 24, indicators: ['Cluster.shares', 'ShareWithStackRequest.stack'] },
   { name: 'x-shared: false', level: 24, indicators: ['VolumePolicy.separate_copies'] },
   { name: 'replicas that share a volume by default', level: 24, indicators: ['Service.shared_volumes'] },
   { name: 'the questions of commits', level: 24, indicators: ['FollowAttempt.missing_consents'] },

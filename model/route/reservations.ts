@@ -6,7 +6,7 @@ import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { formatCount } from '../../lib/format.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { Route } from '../../proto/types.js';
-import { adviseOnSharingResource } from '../access/confinement.js';
+import { adviseOnShares } from '../access/missing-rights.js';
 import { listUndoableRemovals, type RevisionTable, type UndoableRemoval } from '../revision/stack-history.js';
 import { getRouteKey } from './hosts.js';
 
@@ -32,15 +32,16 @@ export function listForeignReservations(
   return all.filter(({ route }) => !ownRouteKeys.has(getRouteKey(route)));
 }
 
-/** Returns the error ROUTE_RESERVED. `host` is the host of the rejected route. */
+/** Returns the error ROUTE_RESERVED. `host` is the host of the route that the stack `requester` wants. */
 export function createRouteReservedError(
   { route, stack, hoursLeft, isDeployedAgain }: RouteReservation,
   host: string,
+  requester: string,
 ): SwarmError {
   // `--purge` deletes a removed stack's history, which ends the reservation. Do not suggest it if the stack was
   // deployed again: a purge would also remove what runs under that name now.
   const purge = isDeployedAgain ? '' : `, or end the reservation by "swarm stack rm --purge ${shellQuote(stack)}"`;
-  const remedy = `${adviseOnSharingResource('host', host)}${purge}`;
+  const remedy = `${adviseOnShares(requester, [`host:${host}`])}${purge}`;
   return swarmError('ROUTE_RESERVED', {
     route: getRouteKey(route),
     stack,

@@ -22,6 +22,22 @@ export function normalizeCapability(text: string): string {
   return SPECIAL_VALUES.includes(name) || name.startsWith(PREFIX) ? name : PREFIX + name;
 }
 
+/** What every container has, unless it drops them. */
+export const DEFAULT_CAPABILITIES = (
+  'AUDIT_WRITE CHOWN DAC_OVERRIDE FOWNER FSETID KILL MKNOD NET_BIND_SERVICE NET_RAW SETFCAP SETGID SETPCAP SETUID ' +
+  'SYS_CHROOT'
+)
+  .split(' ')
+  .map(normalizeCapability);
+
+/** The default capabilities, and those that act only on the container's own processes and namespaces. */
+export const CONTAINED_CAPABILITIES = [
+  ...DEFAULT_CAPABILITIES,
+  ...'IPC_LOCK IPC_OWNER LEASE NET_ADMIN NET_BROADCAST SYS_NICE SYS_PTRACE SYS_RESOURCE'
+    .split(' ')
+    .map(normalizeCapability),
+];
+
 export function isCapability(text: string): boolean {
   const name = normalizeCapability(text);
   return SPECIAL_VALUES.includes(name) || KNOWN_CAPABILITIES.has(name.slice(PREFIX.length));

@@ -3,7 +3,7 @@
  * are tried. Mounts and networks are left to the caller. Pure.
  */
 import type { ContainerSpec, TaskSpec } from '../../proto/types.js';
-import { normalizeCapability } from './capabilities.js';
+import { CONTAINED_CAPABILITIES, normalizeCapability } from './capabilities.js';
 
 /** The fields that act only within the container. The compiler demands a decision for each new field. */
 type ContainedField =
@@ -11,14 +11,6 @@ type ContainedField =
   | ('groups' | 'tty' | 'open_stdin' | 'read_only' | 'stop_signal' | 'stop_grace_period' | 'healthcheck' | 'init')
   | ('hosts' | 'dns_config' | 'secrets' | 'configs' | 'sysctls' | 'capability_drop' | 'ulimits' | 'shm_size')
   | ('storage_opt' | 'pull_options' | 'never_pull' | 'mounts' | 'project_mounts');
-
-/** Docker's default capabilities, and those that act only on the container's own processes and namespaces. */
-const CONTAINED_CAPABILITIES = (
-  'AUDIT_WRITE CHOWN DAC_OVERRIDE FOWNER FSETID KILL MKNOD NET_BIND_SERVICE NET_RAW SETFCAP SETGID SETPCAP SETUID ' +
-  'SYS_CHROOT IPC_LOCK IPC_OWNER LEASE NET_ADMIN NET_BROADCAST SYS_NICE SYS_PTRACE SYS_RESOURCE'
-)
-  .split(' ')
-  .map(normalizeCapability);
 
 /** Other drivers would send the copy's lines to the original's log server, from the host's network. */
 const LOCAL_LOG_DRIVERS = ['', 'json-file', 'local', 'journald', 'none'];

@@ -97,6 +97,10 @@ const SENTENCES: Readonly<Record<EntryType, SentenceFormatter>> = {
   'deploy.failed': (e) => `${formatDeploy(e)} ${getFact(e, 'faulty') ? 'is faulty' : 'failed'}${formatMessage(e)}`,
   'deploy.superseded': (e) => `${formatDeploy(e)} was superseded${formatMessage(e)}`,
 
+  'share.added': (e) => `${describeAction(e, 'shared', getFact(e, 'shares'))} with ${formatSubject(e)}`,
+  'share.removed': (e) =>
+    `${describeAction(e, 'removed', getFact(e, 'shares'))} from the shares of ${formatSubject(e)}`,
+
   'follow.started': (e) => `${describeAction(e, 'set up')} to follow ${getFact(e, 'source')}`,
   'follow.updated': (e) =>
     `${describeAction(e, 'updated', `the following of ${formatSubject(e)}`)}: ${getFact(e, 'source')}`,

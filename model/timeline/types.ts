@@ -40,6 +40,8 @@ type ChangeEntryType =
   | 'deploy.succeeded' // message: which services were not tried
   | 'deploy.failed' // message
   | 'deploy.superseded' // message
+  | 'share.added' // shares; the subject is the stack
+  | 'share.removed' // shares
   | 'follow.started' // source, role; for follow.*, the subject is the stack
   | 'follow.updated' // source, role
   | 'follow.stopped' // source, role

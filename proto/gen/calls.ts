@@ -89,6 +89,7 @@ export interface ControlCalls {
   AddCertificate: { request: import("./swarm/v1/AddCertificateRequest.js").AddCertificateRequest; answer: import("./swarm/v1/AddCertificateResponse.js").AddCertificateResponse; answerName: "AddCertificateResponse"; isStream: false };
   ListGrants: { request: import("./swarm/v1/ListGrantsRequest.js").ListGrantsRequest; answer: import("./swarm/v1/Grants.js").Grants; answerName: "Grants"; isStream: false };
   RevokeGrants: { request: import("./swarm/v1/RevokeGrantsRequest.js").RevokeGrantsRequest; answer: import("./swarm/v1/Grants.js").Grants; answerName: "Grants"; isStream: false };
+  ShareWithStack: { request: import("./swarm/v1/ShareWithStackRequest.js").ShareWithStackRequest; answer: import("./swarm/v1/ShareWithStackResponse.js").ShareWithStackResponse; answerName: "ShareWithStackResponse"; isStream: false };
   CreateBackupTarget: { request: import("./swarm/v1/CreateBackupTargetRequest.js").CreateBackupTargetRequest; answer: import("./swarm/v1/BackupTargetResponse.js").BackupTargetResponse; answerName: "BackupTargetResponse"; isStream: false };
   ListBackupTargets: { request: import("./swarm/v1/ListBackupTargetsRequest.js").ListBackupTargetsRequest; answer: import("./swarm/v1/ListBackupTargetsResponse.js").ListBackupTargetsResponse; answerName: "ListBackupTargetsResponse"; isStream: false };
   GetBackupTarget: { request: import("./swarm/v1/GetRequest.js").GetRequest; answer: import("./swarm/v1/BackupTarget.js").BackupTarget; answerName: "BackupTarget"; isStream: false };

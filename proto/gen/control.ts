@@ -455,6 +455,8 @@ import type { SetStoppedRequestInput as _swarm_v1_SetStoppedRequestInput, SetSto
 import type { SetStoppedResponseInput as _swarm_v1_SetStoppedResponseInput, SetStoppedResponse as _swarm_v1_SetStoppedResponse } from './swarm/v1/SetStoppedResponse.js';
 import type { SetVolumeInput as _swarm_v1_SetVolumeInput, SetVolume as _swarm_v1_SetVolume } from './swarm/v1/SetVolume.js';
 import type { SetbackInput as _swarm_v1_SetbackInput, Setback as _swarm_v1_Setback } from './swarm/v1/Setback.js';
+import type { ShareWithStackRequestInput as _swarm_v1_ShareWithStackRequestInput, ShareWithStackRequest as _swarm_v1_ShareWithStackRequest } from './swarm/v1/ShareWithStackRequest.js';
+import type { ShareWithStackResponseInput as _swarm_v1_ShareWithStackResponseInput, ShareWithStackResponse as _swarm_v1_ShareWithStackResponse } from './swarm/v1/ShareWithStackResponse.js';
 import type { SilenceInput as _swarm_v1_SilenceInput, Silence as _swarm_v1_Silence } from './swarm/v1/Silence.js';
 import type { SiteCertificateInput as _swarm_v1_SiteCertificateInput, SiteCertificate as _swarm_v1_SiteCertificate } from './swarm/v1/SiteCertificate.js';
 import type { SiteUserInput as _swarm_v1_SiteUserInput, SiteUser as _swarm_v1_SiteUser } from './swarm/v1/SiteUser.js';
@@ -469,6 +471,7 @@ import type { StackOperationInput as _swarm_v1_StackOperationInput, StackOperati
 import type { StackRemovalInput as _swarm_v1_StackRemovalInput, StackRemoval as _swarm_v1_StackRemoval } from './swarm/v1/StackRemoval.js';
 import type { StackRevisionInput as _swarm_v1_StackRevisionInput, StackRevision as _swarm_v1_StackRevision } from './swarm/v1/StackRevision.js';
 import type { StackSelectorInput as _swarm_v1_StackSelectorInput, StackSelector as _swarm_v1_StackSelector } from './swarm/v1/StackSelector.js';
+import type { StackSharesInput as _swarm_v1_StackSharesInput, StackShares as _swarm_v1_StackShares } from './swarm/v1/StackShares.js';
 import type { StandbyCloneInput as _swarm_v1_StandbyCloneInput, StandbyClone as _swarm_v1_StandbyClone } from './swarm/v1/StandbyClone.js';
 import type { StandbyStatusInput as _swarm_v1_StandbyStatusInput, StandbyStatus as _swarm_v1_StandbyStatus } from './swarm/v1/StandbyStatus.js';
 import type { StatusAckInput as _swarm_v1_StatusAckInput, StatusAck as _swarm_v1_StatusAck } from './swarm/v1/StatusAck.js';
@@ -1026,6 +1029,8 @@ export interface ProtoGrpcType {
       SetVolume: MessageTypeDefinition<_swarm_v1_SetVolumeInput, _swarm_v1_SetVolume>
       Setback: MessageTypeDefinition<_swarm_v1_SetbackInput, _swarm_v1_Setback>
       Severity: EnumTypeDefinition
+      ShareWithStackRequest: MessageTypeDefinition<_swarm_v1_ShareWithStackRequestInput, _swarm_v1_ShareWithStackRequest>
+      ShareWithStackResponse: MessageTypeDefinition<_swarm_v1_ShareWithStackResponseInput, _swarm_v1_ShareWithStackResponse>
       Silence: MessageTypeDefinition<_swarm_v1_SilenceInput, _swarm_v1_Silence>
       SiteCertificate: MessageTypeDefinition<_swarm_v1_SiteCertificateInput, _swarm_v1_SiteCertificate>
       SiteUser: MessageTypeDefinition<_swarm_v1_SiteUserInput, _swarm_v1_SiteUser>
@@ -1040,6 +1045,7 @@ export interface ProtoGrpcType {
       StackRemoval: MessageTypeDefinition<_swarm_v1_StackRemovalInput, _swarm_v1_StackRemoval>
       StackRevision: MessageTypeDefinition<_swarm_v1_StackRevisionInput, _swarm_v1_StackRevision>
       StackSelector: MessageTypeDefinition<_swarm_v1_StackSelectorInput, _swarm_v1_StackSelector>
+      StackShares: MessageTypeDefinition<_swarm_v1_StackSharesInput, _swarm_v1_StackShares>
       StandbyClone: MessageTypeDefinition<_swarm_v1_StandbyCloneInput, _swarm_v1_StandbyClone>
       StandbyStatus: MessageTypeDefinition<_swarm_v1_StandbyStatusInput, _swarm_v1_StandbyStatus>
       StatusAck: MessageTypeDefinition<_swarm_v1_StatusAckInput, _swarm_v1_StatusAck>

@@ -147,6 +147,7 @@ const METHOD_POLICIES: Record<string, Record<string, MethodPolicy>> = {
     AddCertificate: acts(USERS),
     ListGrants: reads(USERS),
     RevokeGrants: acts(USERS),
+    ShareWithStack: acts(USERS),
     CreateBackupTarget: creates(USERS),
     ListBackupTargets: reads(USERS),
     GetBackupTarget: reads(USERS),

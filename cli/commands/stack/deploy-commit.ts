@@ -1,6 +1,6 @@
 /** `swarm stack deploy-commit`: the client that the leader starts for each commit of a followed branch. */
 import type { DeployOptions } from '../../../client/stack/submit-revision.js';
-import { getErrorMessage, hasCode, SwarmError, swarmError } from '../../../lib/errors.js';
+import { SwarmError, swarmError } from '../../../lib/errors.js';
 import type { CommitDeployJob } from '../../../model/follow/job.js';
 import { listConsents } from '../../../model/questions/consent.js';
 import { selectShownQuestions } from '../../../model/follow/questions.js';
@@ -48,9 +48,7 @@ function toLoggedError(error: unknown): unknown {
   // Users answer with `--approve`, so the flags of `stack deploy` are left out.
   if (error instanceof SwarmError && questions.length > 0)
     return new SwarmError(error.code, questions.join('. '), { cause: error });
-  if (!hasCode(error, 'UNCONFINED')) return error;
-  const advice = 'A commit gets more rights by --share or --role of "swarm stack follow"';
-  return new SwarmError('UNCONFINED', `${getErrorMessage(error)}. ${advice}`, { cause: error });
+  return error;
 }
 
 async function deployCommit(app: App, job: CommitDeployJob): Promise<ExitCode> {

@@ -16,7 +16,7 @@ test("stack rollback: a reserved route does not keep an administrator from a hol
   await serving('a.lan')('deploy shop');
   await store.update((view) => {
     const revision = must(view.stackRevisions.byStack('shop')[0], 'the first revision');
-    const confinement = { holder: 'ci', volumes: [], stacks: ['shop'], inherited_volumes: [], routes: [] };
+    const confinement = { holder: 'ci', volumes: [], stacks: ['shop'], inherited_volumes: [], routes: [], shares: [] };
     return [
       { action: 'update', kind: 'stack_revision', object: { ...revision, confinements: { shop_web: confinement } } },
     ];

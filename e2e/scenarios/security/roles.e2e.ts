@@ -96,7 +96,7 @@ test('roles: swarm and the docker command get what their certificates allow, on 
 
   await t.test('deploy reaches neither a host nor another stack', async () => {
     writeFileSync(join(dir, 'root.yml'), stack('volumes: ["/:/host"]'));
-    await ci.isRefused('swarm stack deploy -c root.yml shop', /shop_web: it mounts \/ of its node/);
+    await ci.isRefused('swarm stack deploy -c root.yml shop', /shop_web mounts \/ of its node/);
     await ci.isRefused('docker stack deploy -c root.yml blog', /blog_web: it mounts \/ of its node/);
     for (const line of ['swarm stack deploy -c stack.yml bank', 'swarm stack rm bank', 'swarm exec bank_web id'])
       await ci.isRefused(line, /ci may change only the stacks shop, blog/);
@@ -149,7 +149,7 @@ test('roles: swarm and the docker command get what their certificates allow, on 
     };
     const deploy = (volume: string): string =>
       `swarm stack deploy -c ${write('reader.yml', volume, 'cat /d/file')} shop`;
-    const why = /mounts the volume shop_db_\w+, which the stack shop_db has created.*--share volume:shop_db_/;
+    const why = /mounts the volume shop_db_\w+, which the stack shop_db has created.*stack share shop volume:shop_db_/;
     await lab.swarm('h1', ['stack', 'deploy', '-c', write('db.yml', 'data', 'echo private > /d/file'), 'shop_db']);
     await lab.swarm('h1', ['stack', 'rm', '--purge', '--yes', 'shop_db']);
     await lab.swarm('h1', ['stack', 'env', 'set', 'shop_db', 'Z=1']);

@@ -46,7 +46,9 @@ export function createRestrictedStore(holder: GrantHolder, store: Store): Store 
         for (const change of changes)
           if (isRemoval && change.kind === 'stack_revision') authorizer.checkStack(change.object.stack);
           else checkChange(authorizer, view, change);
-        return changes.map((change) => withConfinement(view, change, holder));
+        return changes.map((change) =>
+          withConfinement(view, change, holder, (service) => authorizer.findStack(service)),
+        );
       }, options),
   };
 }
@@ -80,7 +82,7 @@ function checkChange(authorizer: StackAuthorizer, view: StoreView, change: Store
       authorizer.checkService(object.spec);
       authorizer.checkRollbackTarget(object);
     } else if (kind !== 'network') authorizer.checkSecretOrConfig(kind, object.spec, before);
-    else if (!before) authorizer.checkNetwork(object.spec);
+    else if (!before) authorizer.checkDeploy([], [object.spec]);
   }
   authorizer.checkStackUnprivileged(before ?? object.spec);
 }
@@ -110,7 +112,7 @@ function checkRevision(
   const fallback = rollback_on_failure
     ? findRollbackTarget([...view.stackRevisions.byStack(stack), revision])
     : undefined;
-  for (const spec of [...services, ...(fallback?.services ?? [])]) authorizer.checkService(spec);
+  authorizer.checkDeploy([...services, ...(fallback?.services ?? [])]);
 }
 
 type RequestCheck<Name extends keyof ClusterApi> = ClusterApi[Name] extends (
@@ -159,8 +161,9 @@ export const REQUEST_CHECKS: {
   deployStack: ({ stack, services, convert_folders }, authorizer, view) => {
     authorizer.checkStack(stack);
     if (convert_folders.length > 0) authorizer.throwAdminRequired('--convert-folders');
-    for (const { spec } of services)
-      authorizer.checkService(withServiceContext(spec?.name ?? '', () => toStoredSpec(view, spec)));
+    authorizer.checkDeploy(
+      services.map(({ spec }) => withServiceContext(spec?.name ?? '', () => toStoredSpec(view, spec))),
+    );
   },
   getStackDefinition: ({ stack }, authorizer) => checkStackWritable(authorizer, stack),
   setStackVariables: ({ stack }, authorizer) => checkStackWritable(authorizer, stack),
@@ -169,11 +172,11 @@ export const REQUEST_CHECKS: {
   uploadFileset: ({ fileset }, authorizer) => authorizer.checkStack(fileset?.stack ?? ''),
   previewFileset: ({ fileset, volume }, authorizer) => {
     authorizer.checkStack(fileset?.stack ?? '');
-    if (volume !== '') authorizer.checkVolume(volume);
+    if (volume !== '') authorizer.checkVolume(fileset?.stack ?? '', volume);
   },
   findProjectVolumes: ({ stack, names }, authorizer) => {
     authorizer.checkStack(stack);
-    for (const name of names) authorizer.checkVolume(name);
+    for (const name of names) authorizer.checkVolume(stack, name);
   },
   controlStackFollow: ({ stack, action }, authorizer, view) => {
     checkStackWritable(authorizer, stack);
@@ -185,8 +188,10 @@ export const REQUEST_CHECKS: {
   // A deploy begins with a preview, so a forbidden deploy is rejected before its first step.
   preview: ({ specs, networks, remove_services }, authorizer, view) => {
     const services = specs.map(makeServiceSpec).map((spec) => withServiceContext(spec.name, () => withAllRoutes(spec)));
-    for (const spec of services) authorizer.checkService(spec);
-    for (const spec of networks) authorizer.checkNetwork(makeNetwork({ spec }).spec);
+    authorizer.checkDeploy(
+      services,
+      networks.map((spec) => makeNetwork({ spec }).spec),
+    );
     for (const name of remove_services) authorizer.checkOwnership('service', resolveService(view, name).spec);
     for (const spec of services) authorizer.checkStackUnprivileged(spec);
   },

@@ -31,7 +31,7 @@ test('role deploy: no way of writing a route takes the host or the certificate o
     spec: { name: 'bank_site', labels: labelsOf('bank'), data: Buffer.from(chain + key) },
   });
   const cases = {
-    'www.bank.lan:80/login': /another stack serves www\.bank\.lan.*--share host:www\.bank\.lan/,
+    'www.bank.lan:80/login': /another stack serves www\.bank\.lan.*stack share shop host:www\.bank\.lan/,
     'login.pay.lan:80': /another stack serves \*\.pay\.lan/,
     '*.bank.lan:80': /another stack serves www\.bank\.lan/,
     'shop.example:80,certificate=bank_site': /uses the secret bank_site/,

@@ -1,43 +1,39 @@
 /**
  * Authorization for users with the role `deploy`. The grant (stored rights) of such a user, its "holder", names the
- * stacks that the user may change, and further resources that an administrator has shared. This file decides which
- * objects belong to those stacks, and whether a service stays confined to them. A "finding" is something in a
- * specification that needs a check: a privileged option (a string), or the use of a resource. A route is an HTTP host
- * name and path.
+ * stacks that the user may change. An administrator may have shared more, with the holder or with a stack. This file
+ * decides which objects belong to those stacks, and whether a service stays confined to them. A "finding" is something
+ * in a specification that needs a check.
  */
 import { swarmError, type SwarmError } from '../../../lib/errors.js';
 import { coversStack, isStackPattern } from '../../../lib/stack-patterns.js';
 import {
+  describeDriverVolume,
+  isResourceUse,
   listNetworkViolations,
   listConfinementFindings,
-  adviseOnSharingResource,
-  explainVolumeDriverRefusal,
   type ConfinementFinding,
   type ResourceUse,
 } from '../../../model/access/confinement.js';
-import { explainForeignVolume, hasStackPrefix, listInheritedVolumes } from '../../../model/access/volume-owners.js';
+import { isTimeZoneMount } from '../../../model/access/host-uses.js';
+import { checkNoRightMissing, type MissingRight } from '../../../model/access/missing-rights.js';
+import { coversShare, HOST_NETWORK_SHARE, listStackShares } from '../../../model/access/shares.js';
+import { describeForeignVolume, hasStackPrefix, listInheritedVolumes } from '../../../model/access/volume-owners.js';
 import { parseBuiltImageStack, findGrantedImageStack, isEscapedName } from '../../../model/image/built.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { findLastGoodServiceRevision } from '../../../model/revision/service-history.js';
-import { hostsOverlap, isWildcard, getRouteKey, getServedRoutes, toWildcardHost } from '../../../model/route/hosts.js';
-import {
-  listReservations,
-  createRouteReservedError,
-  type RouteReservation,
-} from '../../../model/route/reservations.js';
-import { getSecretBaseName } from '../../../model/route/service-routes.js';
-import { isUpdatePaused, isUpdating } from '../../../model/service/update-state.js';
-import { parseRehearsalStackName, specUsesBackupTarget } from '../../../model/stack/backup.js';
+import { getServedRoutes } from '../../../model/route/hosts.js';
+import { parseRehearsalStackName } from '../../../model/stack/backup.js';
 import { BASE_LABEL, isVersionName } from '../../../model/stack/payload-versions.js';
 import { isTerminal } from '../../../model/task/state.js';
 import { resolveNodeIndependentVolumeName } from '../../../model/volume/names.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import { makeServiceSpec } from '../../../proto/objects.js';
 import type { GrantHolder } from '../../../proto/rpc/caller.js';
-import type { NetworkSpec, Route, Service, ServiceSpec, Task, VolumePolicy } from '../../../proto/types.js';
+import type { NetworkSpec, Service, ServiceSpec, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import { isServedByHolder } from './confinement.js';
 import { mayDeployRolePublishPort, isSystemPort } from './open-ports.js';
+import { listCurrentAndRollbackSpecs, RouteAuthorizer } from './route-rights.js';
+import { usesBackupTarget } from './used-targets.js';
 
 export interface LabeledName {
   name: string;
@@ -46,7 +42,6 @@ export interface LabeledName {
 
 /** Matches an object id. Ids are never reused, so an id that is not in the store will never refer to an object. */
 const OBJECT_ID_PATTERN = /^[0-9a-z]{25}$/;
-const ADMIN_REMEDY = 'An administrator can do that, best in a stack of its own';
 
 const canRollBackAutomatically = ({ update_config, canary, auto_update }: ServiceSpec): boolean =>
   update_config?.failure_action === 'rollback' || canary !== null || auto_update !== '';
@@ -59,7 +54,7 @@ const describeRollbackTarget = ({ name }: ServiceSpec): string =>
  * able to unpublish a port that the swarm has begun to use.
  */
 const isPrivileged = (finding: ConfinementFinding): boolean =>
-  typeof finding === 'string' || finding.kind !== 'port' || isSystemPort(Number(finding.name));
+  !isResourceUse(finding) || finding.kind !== 'port' || isSystemPort(Number(finding.name));
 
 /**
  * Caches what it reads, so an instance is valid for one state of the store. All checks throw STACK_REFUSED, UNCONFINED
@@ -70,12 +65,13 @@ export class StackAuthorizer {
   readonly #holder: GrantHolder;
   /** The stacks that have passed `checkStackUnprivileged`. */
   readonly #unprivilegedStacks = new Set<string>();
-  #reservations: RouteReservation[] | undefined;
+  readonly #routes: RouteAuthorizer;
   #knownStacksCache: ReadonlySet<string> | undefined;
 
   constructor(view: StoreView, holder: GrantHolder) {
     this.#view = view;
     this.#holder = holder;
+    this.#routes = new RouteAuthorizer(view, holder, this);
   }
 
   has(stack: string | undefined): boolean {
@@ -83,8 +79,12 @@ export class StackAuthorizer {
   }
 
   /** An object without a stack's label belongs to the stack that its name begins with. */
-  owns({ name, labels }: LabeledName): boolean {
-    return this.#holder.stacks.length > 0 && this.has(labels[STACK_LABEL] ?? this.#inferStackFromName(name));
+  findStack({ name, labels }: LabeledName): string | undefined {
+    return labels[STACK_LABEL] ?? this.#inferStackFromName(name);
+  }
+
+  owns(object: LabeledName): boolean {
+    return this.#holder.stacks.length > 0 && this.has(this.findStack(object));
   }
 
   checkStack(stack: string): void {
@@ -95,21 +95,18 @@ export class StackAuthorizer {
     if (!this.owns(object)) throw this.#createNotOwnedError(`the ${kind} ${object.name}`);
   }
 
-  checkVolume(name: string): void {
-    if (!this.#mayUse({ kind: 'volume', name })) throw this.#createNotOwnedError(`the volume ${name}`);
+  checkVolume(stack: string, name: string): void {
+    if (!this.#mayUse(stack, { kind: 'volume', name })) throw this.#createNotOwnedError(`the volume ${name}`);
     const isAlreadyAllowed = (service: Service): boolean =>
       this.owns(service.spec) && listInheritedVolumes(service).includes(name);
     const creator = this.#findOtherCreatorStack(name);
     if (
       creator === undefined ||
-      this.#isShared('volume', name) ||
+      this.#isShared(stack, 'volume', name) ||
       [...this.#view.services.values()].some(isAlreadyAllowed)
     )
       return;
-    throw swarmError('UNCONFINED', {
-      what: 'these project files',
-      ...explainForeignVolume('a service', { name, creator }),
-    });
+    checkNoRightMissing('these project files', stack, [describeForeignVolume('a service', { name, creator })]);
   }
 
   /** Rejects an action that only `admin` may take. */
@@ -147,124 +144,130 @@ export class StackAuthorizer {
       this.checkOwnership(kind, { name: base, labels: {} });
   }
 
-  checkNetwork(spec: NetworkSpec): void {
-    this.checkNew('network', spec);
-    const [violation] = listNetworkViolations(spec);
-    if (violation === undefined) return;
-    throw swarmError('UNCONFINED', { what: `the network ${spec.name}`, why: `it ${violation}`, remedy: ADMIN_REMEDY });
-  }
-
   /** Checks a service specification that the holder writes. */
   checkService(spec: ServiceSpec): void {
+    checkNoRightMissing(`the service ${spec.name}`, this.#getStack(spec), this.#listMissingForService(spec, 'it'));
+    this.#checkDependencies(spec);
+  }
+
+  /**
+   * Checks the services and new networks of a deploy. The refusal also has what the running services lack, since that
+   * would be the next one.
+   */
+  checkDeploy(services: readonly ServiceSpec[], networks: readonly NetworkSpec[] = []): void {
+    for (const spec of networks) this.checkNew('network', spec);
+    for (const stack of new Set([...services, ...networks].map((spec) => this.#getStack(spec)))) {
+      const isInStack = (spec: LabeledName): boolean => this.#getStack(spec) === stack;
+      const missing = [
+        ...services.filter(isInStack).flatMap((spec) => this.#listMissingForService(spec, spec.name)),
+        ...networks
+          .filter(isInStack)
+          .flatMap((spec) =>
+            listNetworkViolations(spec).map((text) => ({ subject: `the network ${spec.name}`, text })),
+          ),
+      ];
+      if (missing.length > 0)
+        checkNoRightMissing(`this change of the stack ${stack}`, stack, [
+          ...missing,
+          ...this.#listMissingForStack(stack),
+        ]);
+    }
+    for (const spec of services) this.#checkDependencies(spec);
+  }
+
+  #listMissingForService(spec: ServiceSpec, subject: string): MissingRight[] {
     const stored = this.#view.services.byName(spec.name);
     if (stored) for (const version of [stored.spec, spec]) this.checkOwnership('service', version);
     else this.checkNew('service', spec);
-    this.#checkConfined(spec, `the service ${spec.name}`, 'it');
+    return [...this.#listMissingForSpec(spec, subject), ...this.#listMissingForRoutes(spec, subject)];
+  }
+
+  /** Checks the specifications whose rights the service may come to have. */
+  #checkDependencies(spec: ServiceSpec): void {
     // The service whose network this one shares may be in another of the holder's stacks, and an administrator may have
     // put it into the host network.
     const networkOwner = this.#view.services.byName(spec.task_template.network_owner);
     if (networkOwner) this.checkStackUnprivileged(networkOwner.spec);
-    this.#checkRouteHosts(spec.routes, stored?.spec.routes ?? [], `the service ${spec.name}`);
     // While no version has been stable, a failed update rolls back to the previous specification.
+    const stored = this.#view.services.byName(spec.name);
     if (
       stored?.previous_spec &&
       canRollBackAutomatically(spec) &&
       !findLastGoodServiceRevision(this.#view.serviceRevisions.byService(stored.id))
-    )
-      this.#checkConfined(stored.previous_spec, describeRollbackTarget(spec), 'it');
+    ) {
+      const missing = this.#listMissingForSpec(stored.previous_spec, 'it');
+      checkNoRightMissing(describeRollbackTarget(spec), this.#getStack(spec), missing);
+    }
   }
 
   /** A failed update may roll back automatically, to a version with a route whose host another stack now serves. */
   checkRollbackTarget({ spec, previous_spec: previous }: Service): void {
     if (!previous || !canRollBackAutomatically(spec)) return;
-    this.#checkRouteHosts(
-      previous.routes,
-      this.#view.services.byName(spec.name)?.spec.routes ?? [],
-      describeRollbackTarget(spec),
-    );
+    const missing = this.#listMissingForRoutes({ ...spec, routes: previous.routes }, 'it');
+    checkNoRightMissing(describeRollbackTarget(spec), this.#getStack(spec), missing);
   }
 
-  /**
-   * A route could take over the requests of another stack, by a longer path or by a name below that stack's wildcard.
-   * It could also replace that stack's certificate. Routes that are already stored stay allowed, since an administrator
-   * may have set them up.
-   */
-  #checkRouteHosts(routes: readonly Route[], stored: readonly Route[], what: string): void {
-    const toRouteIdentity = (route: Route): string => `${getRouteKey(route)} ${route.tls} ${getSecretBaseName(route)}`;
-    const storedRouteIdentities = new Set(stored.map(toRouteIdentity));
-    for (const route of routes.filter(
-      (candidate) => !storedRouteIdentities.has(toRouteIdentity(candidate)) && !this.#isShared('host', candidate.host),
-    )) {
-      const { host } = route;
-      const foreignHost = this.#findOtherStacksHost(host);
-      if (foreignHost !== undefined)
-        throw swarmError('UNCONFINED', {
-          what,
-          why: `it has a route for ${host}, and another stack serves ${foreignHost}`,
-          remedy: adviseOnSharingResource('host', host),
-        });
-      if (!stored.some((candidate) => getRouteKey(candidate) === getRouteKey(route))) this.#checkUnreserved(route);
-    }
-  }
-
-  /**
-   * A removed route stays reserved for its stack while a rollback can bring it back. The store only rejects the same
-   * path, but a longer path would also take requests after the rollback.
-   */
-  #checkUnreserved(route: Route): void {
-    const reservations = (this.#reservations ??= listReservations(this.#view.stackRevisions));
-    const isOwn = (candidate: Route): boolean =>
-      isServedByHolder(this.#view, this.#holder, candidate) ||
-      reservations.some(
-        (reservation) => this.has(reservation.stack) && getRouteKey(reservation.route) === getRouteKey(candidate),
-      );
-    const reserved = reservations.find(
-      (reservation) => hostsOverlap(reservation.route.host, route.host) && !isOwn(reservation.route),
-    );
-    if (reserved && !isOwn(route)) throw createRouteReservedError(reserved, route.host);
-  }
-
-  /** Returns a host name of another stack that overlaps with `host`, which may be a wildcard. */
-  #findOtherStacksHost(host: string): string | undefined {
-    const { services } = this.#view;
-    const candidates = isWildcard(host)
-      ? [...services.values()]
-      : [host, toWildcardHost(host)].flatMap((each) => [...services.byRouteHost(each)]);
-    return candidates
-      .filter(({ spec }) => !this.owns(spec))
-      .flatMap((service) => this.#listCurrentAndRollbackSpecs(service).flatMap(({ routes }) => routes))
-      .find((route) => hostsOverlap(route.host, host))?.host;
+  #listMissingForRoutes(spec: ServiceSpec, subject: string): MissingRight[] {
+    const stack = this.#getStack(spec);
+    const routes = spec.routes.filter(({ host }) => !this.#isShared(stack, 'host', host));
+    return this.#routes.listMissing({ ...spec, routes }, stack, subject);
   }
 
   /**
    * An administrator may have given a service in one of the holder's stacks more rights. The holder controls that
    * service's images, volumes and neighbouring services, so the whole stack is then read-only for the holder. The
-   * versions that an update may roll back to count too. The copy of a rehearsal or a restore test is read-only with its
-   * original, whose data it has.
+   * copy of a rehearsal or a restore test is read-only with its original, whose data it has.
    */
   checkStackUnprivileged(object: LabeledName): void {
-    const stack = object.labels[STACK_LABEL] ?? this.#inferStackFromName(object.name) ?? '';
+    const stack = this.#getStack(object);
     if (this.#unprivilegedStacks.has(stack)) return;
-    const what = `changes of the stack ${stack}`;
-    const stacks = [stack, parseRehearsalStackName(stack)].filter((name) => name !== undefined);
-    for (const service of stacks.flatMap((name) => this.#listStackServices(name))) {
-      const subject = `its service ${service.spec.name}`;
-      for (const spec of this.#listCurrentAndRollbackSpecs(service))
-        this.#checkFindings(listConfinementFindings(spec).filter(isPrivileged), what, subject);
-      for (const task of this.#view.tasks.byService(service.id))
-        if (!isTerminal(task.status.state) || task.spec_version.index === service.spec_version.index)
-          this.#checkDriverVolumes(task, what, subject);
-    }
+    for (const name of [stack, parseRehearsalStackName(stack)].filter((each) => each !== undefined))
+      checkNoRightMissing(`changes of the stack ${stack}`, name, this.#listMissingForStack(name));
     this.#unprivilegedStacks.add(stack);
+  }
+
+  #listMissingForStack(stack: string): MissingRight[] {
+    return this.listStackServices(stack).flatMap((service) => this.listMissingForStored(service));
+  }
+
+  /** Returns the rights that a stored service has beyond the holder's. The versions that it may roll back to count too. */
+  listMissingForStored(service: Service): MissingRight[] {
+    const [stack, subject] = [this.#getStack(service.spec), `its service ${service.spec.name}`];
+    const findings = listCurrentAndRollbackSpecs(this.#view, service).flatMap(listConfinementFindings);
+    const tasks = [...this.#view.tasks.byService(service.id)].filter(
+      (task) => !isTerminal(task.status.state) || task.spec_version.index === service.spec_version.index,
+    );
+    return [
+      ...this.#listMissingForFindings(stack, findings.filter(isPrivileged), subject),
+      ...tasks.flatMap((task) => this.#listDriverVolumes(stack, task, subject)),
+    ];
   }
 
   checkTask(task: Task): void {
     const service = { name: task.service_name, labels: task.service_labels };
     this.checkOwnership('service', service);
-    const spec = makeServiceSpec({ ...service, task_template: task.spec });
-    this.#checkConfined(spec, `work in the service ${spec.name}`, 'it');
-    this.#checkDriverVolumes(task, `work in the service ${spec.name}`, 'it');
+    const [spec, stack] = [makeServiceSpec({ ...service, task_template: task.spec }), this.#getStack(service)];
+    const what = `work in the service ${spec.name}`;
+    checkNoRightMissing(what, stack, [
+      ...this.#listMissingForSpec(spec, 'it'),
+      ...this.#listDriverVolumes(stack, task, 'it'),
+    ]);
     this.checkStackUnprivileged(service);
+  }
+
+  /** Checks a task whose container the holder enters. A node limits the bind mounts of confined tasks only. */
+  checkStartedTask(task: Task): void {
+    this.checkTask(task);
+    const { confinement, service_name: name, spec } = task;
+    const mount = spec.container_spec.mounts.find(
+      (each) => each.type === 'bind' && !(each.read_only && isTimeZoneMount(each)),
+    );
+    if (confinement || !mount) return;
+    throw swarmError('UNCONFINED', {
+      what: `work in the service ${name}`,
+      why: `an administrator has started this task, so it mounts ${mount.source} without the limits of the role`,
+      remedy: `Replace its tasks with "swarm service update --force ${name}"`,
+    });
   }
 
   checkImageName(image: string): void {
@@ -284,21 +287,26 @@ export class StackAuthorizer {
     this.checkStackUnprivileged({ name: '', labels: { [STACK_LABEL]: stack } });
   }
 
-  #checkConfined(spec: ServiceSpec, what: string, subject: string): void {
+  #listMissingForSpec(spec: ServiceSpec, subject: string): MissingRight[] {
+    const stack = this.#getStack(spec);
     const findings = listConfinementFindings(spec);
-    this.#checkFindings(findings, what, subject);
+    const networkOwner = this.#view.services.byName(spec.task_template.network_owner)?.spec;
+    if (networkOwner?.task_template.networks.some(({ target }) => target === 'host') && this.owns(networkOwner))
+      findings.push({ share: HOST_NETWORK_SHARE, text: `is in the network "host", with ${networkOwner.name}` });
     const alreadyAllowedVolumes = listInheritedVolumes(this.#view.services.byName(spec.name));
-    for (const use of findings) {
-      if (typeof use === 'string' || use.source === undefined || alreadyAllowedVolumes.includes(use.source)) continue;
-      for (const name of this.#listStoredVolumeNames(use, spec)) {
+    const foreignVolumes = findings.filter(isResourceUse).flatMap((use) => {
+      if (use.source === undefined || alreadyAllowedVolumes.includes(use.source)) return [];
+      return this.#listStoredVolumeNames(use, spec).flatMap((name) => {
         const creator = this.#findOtherCreatorStack(name);
-        if (creator === undefined) continue;
-        if (!this.#isShared('volume', name))
-          throw swarmError('UNCONFINED', { what, ...explainForeignVolume(subject, { name, creator }) });
-        if (use.isChanged)
-          throw swarmError('UNCONFINED', { what, ...this.#explainFinding({ ...use, name, isPrefix: false }, subject) });
-      }
-    }
+        if (creator === undefined) return [];
+        const isShared = this.#isShared(stack, 'volume', name);
+        return [
+          ...(isShared ? [] : [describeForeignVolume(subject, { name, creator })]),
+          ...(use.isChanged ? [this.#describeUse({ ...use, name, isPrefix: false }, subject)] : []),
+        ];
+      });
+    });
+    return [...this.#listMissingForFindings(stack, findings, subject), ...foreignVolumes];
   }
 
   /**
@@ -337,47 +345,44 @@ export class StackAuthorizer {
     return records.length > 0 && records.every(({ creator }) => hasStackPrefix(volume, creator) && this.has(creator));
   }
 
-  #checkFindings(findings: readonly ConfinementFinding[], what: string, subject: string): void {
-    const finding = findings.find((each) => typeof each === 'string' || !this.#mayUse(each));
-    if (finding !== undefined) throw swarmError('UNCONFINED', { what, ...this.#explainFinding(finding, subject) });
+  #listMissingForFindings(stack: string, findings: readonly ConfinementFinding[], subject: string): MissingRight[] {
+    const shares = listStackShares(this.#view.cluster(), stack);
+    return findings.flatMap((finding) => {
+      if (typeof finding === 'string') return { subject, text: finding };
+      if (isResourceUse(finding)) return this.#mayUse(stack, finding) ? [] : this.#describeUse(finding, subject);
+      return coversShare(shares, finding.share) ? [] : { subject, ...finding };
+    });
   }
 
-  /**
-   * Checks the volumes with a driver that the task's status reports, since only the task's node knows what its volumes
-   * really are.
-   */
-  #checkDriverVolumes({ status, node_id }: Task, what: string, subject: string): void {
-    const volume = status.driver_volumes.find((name) => !this.#isShared('volume', name));
-    if (volume !== undefined)
-      throw swarmError('UNCONFINED', { what, ...explainVolumeDriverRefusal(subject, volume, node_id) });
+  /** Goes by the task's status, since only the task's node knows what its volumes really are. */
+  #listDriverVolumes(stack: string, { status, node_id }: Task, subject: string): MissingRight[] {
+    return status.driver_volumes
+      .filter((name) => !this.#isShared(stack, 'volume', name))
+      .map((name) => describeDriverVolume(subject, name, node_id));
   }
 
-  #explainFinding(finding: ConfinementFinding, subject: string): { why: string; remedy: string } {
-    if (typeof finding === 'string') return { why: `${subject} ${finding}`, remedy: ADMIN_REMEDY };
-    const { kind } = finding;
-    const { name } = this.#findStoredSpec(finding) ?? finding;
-    if (finding.isJoined) return { why: `${subject} shares the network of the service ${name}`, remedy: ADMIN_REMEDY };
-    if (kind === 'service') return { why: `${subject} runs commands in the service ${name}`, remedy: ADMIN_REMEDY };
-    if (finding.isPrefix) {
-      const why = `${subject} uses volumes that begin with "${name}", which may be those of another stack`;
-      return { why, remedy: 'Begin their names with {{.Service.Name}}' };
+  #describeUse(use: ResourceUse, subject: string): MissingRight {
+    const { kind } = use;
+    const { name } = this.#findStoredSpec(use) ?? use;
+    if (use.isJoined) return { subject, text: `shares the network of the service ${name}` };
+    if (kind === 'service') return { subject, text: `runs commands in the service ${name}` };
+    if (use.isPrefix) {
+      const text = `uses volumes that begin with "${name}", which may be those of another stack`;
+      return { subject, text, remedy: 'Begin their names with {{.Service.Name}}' };
     }
-    if (finding.isChanged)
-      return { why: `${subject} sets a policy for the volume ${name} of others`, remedy: ADMIN_REMEDY };
-    return {
-      why: kind === 'port' ? `${subject} publishes the port ${name}` : `${subject} uses the ${kind} ${name}`,
-      remedy: adviseOnSharingResource(kind, name),
-    };
+    if (use.isChanged) return { subject, text: `sets a policy for the volume ${name} of others` };
+    const text = kind === 'port' ? `publishes the port ${name}` : `uses the ${kind} ${name}`;
+    return { subject, text, share: `${kind}:${name}` };
   }
 
   /**
    * `isPrefix`: the name is only the start of volume names. `isChanged`: the service may modify the resource, so
    * sharing is not enough. A `target` is a place that stores backups.
    */
-  #mayUse(use: ResourceUse): boolean {
+  #mayUse(stack: string, use: ResourceUse): boolean {
     const { kind, name } = use;
     if (kind === 'port' && mayDeployRolePublishPort(this.#view, Number(name))) return true;
-    if (kind === 'target') return this.#isShared(kind, name) || usesBackupTarget(this.#view, this, name);
+    if (kind === 'target') return this.#isShared(stack, kind, name) || usesBackupTarget(this.#view, this, name);
     if (use.isPrefix) return this.has(this.#inferStackFromName(name)) && !this.#isPrefixOfOtherStack(name);
     if (kind === 'volume' && this.#hasCreated(name)) return true;
     const [stored, specByName] = [this.#findStoredSpec(use), this.#findStoredSpec({ kind, name })];
@@ -386,12 +391,12 @@ export class StackAuthorizer {
     // lost its name.
     const unlabeled = { name, labels: {} };
     return [{ name: stored?.name || name, labels: stored?.labels ?? {} }, specByName ?? unlabeled].every(
-      (object) => this.owns(object) || (!use.isChanged && this.#isShared(kind, object.name)),
+      (object) => this.owns(object) || (!use.isChanged && this.#isShared(stack, kind, object.name)),
     );
   }
 
-  #isShared(kind: ResourceUse['kind'] | 'host', name: string): boolean {
-    const names = this.#holder.shared.flatMap((entry) =>
+  #isShared(stack: string, kind: ResourceUse['kind'] | 'host', name: string): boolean {
+    const names = [...this.#holder.shared, ...listStackShares(this.#view.cluster(), stack)].flatMap((entry) =>
       entry.startsWith(`${kind}:`) ? entry.slice(kind.length + 1) : [],
     );
     return kind === 'secret' || kind === 'config'
@@ -409,16 +414,12 @@ export class StackAuthorizer {
     return (table.get(id) ?? table.byName(name))?.spec;
   }
 
-  #listCurrentAndRollbackSpecs(service: Service): ServiceSpec[] {
-    const lastStableSpec = findLastGoodServiceRevision(this.#view.serviceRevisions.byService(service.id))?.spec;
-    const previous = isUpdating(service) || isUpdatePaused(service) ? service.previous_spec : null;
-    return [service.spec, previous, lastStableSpec].flatMap((spec) => spec ?? []);
+  listStackServices(stack: string): Service[] {
+    return [...this.#view.services.values()].filter(({ spec }) => this.findStack(spec) === stack);
   }
 
-  #listStackServices(stack: string): Service[] {
-    return [...this.#view.services.values()].filter(
-      ({ spec }) => (spec.labels[STACK_LABEL] ?? this.#inferStackFromName(spec.name)) === stack,
-    );
+  #getStack(object: LabeledName): string {
+    return this.findStack(object) ?? '';
   }
 
   /**
@@ -448,28 +449,4 @@ export class StackAuthorizer {
     const stackList = `the stack${stacks.length === 1 ? '' : 's'} ${stacks.join(', ')}`;
     return swarmError('STACK_REFUSED', { name, stacks: stackList, what });
   }
-}
-
-interface StackOwner {
-  has(stack: string): boolean;
-  owns(object: { name: string; labels: Record<string, string> }): boolean;
-}
-
-/**
- * Whether the owner's stacks use the backup target, or have used it. Only an administrator can have allowed the first
- * use, by a deploy or by --share. Earlier versions and volumes count, so that a rollback works, and so does a deploy
- * after "stack rm".
- */
-function usesBackupTarget(view: StoreView, owner: StackOwner, target: string): boolean {
-  const backsUpToTarget = ({ backup }: VolumePolicy): boolean => backup?.target === target;
-  const uses = (spec: ServiceSpec | null): boolean => spec !== null && specUsesBackupTarget(spec, target);
-  const { services, serviceRevisions, stackRevisions, volumes } = view;
-  return (
-    [...services.values()].some(
-      ({ id, spec, previous_spec: previous }) =>
-        owner.owns(spec) && [spec, previous, ...serviceRevisions.byService(id).map((each) => each.spec)].some(uses),
-    ) ||
-    [...stackRevisions.values()].some((revision) => owner.has(revision.stack) && revision.services.some(uses)) ||
-    [...volumes.values()].some(({ name, policy }) => backsUpToTarget(policy) && owner.owns({ name, labels: {} }))
-  );
 }

@@ -85,7 +85,7 @@ export class GrantAuthenticator implements AccessChecker {
     const { view } = this.#options.store;
     const task = view.tasks.get(taskId);
     if (!task) throw swarmError('NOT_FOUND', { kind: 'task', ref: taskId });
-    new StackAuthorizer(view, holder).checkTask(task);
+    new StackAuthorizer(view, holder).checkStartedTask(task);
   }
 
   /** Throws unless the user's grant allows the use of this image name. */

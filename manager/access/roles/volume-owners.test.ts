@@ -13,7 +13,7 @@ const CI = callAs('deploy');
 const SHARING = callAs('deploy', ['volume:shop_db_data']);
 const FOREIGN = {
   code: 'UNCONFINED',
-  message: /the volume shop_db_data\S*, which the stack shop_db has created.*--share volume:shop_db_data/,
+  message: /the volume shop_db_data\S*, which the stack shop_db has created.*stack share shop volume:shop_db_data/,
 };
 
 /** The service "app" with a volume that the stack's file defines. */
@@ -121,7 +121,7 @@ for (const origin of ['an administrator', 'an unchecked deploy'])
     if (origin === 'an unchecked deploy') {
       const unchecked = {
         ...find(),
-        confinement: { holder: 'ci', volumes: [], stacks: [], inherited_volumes: [], routes: [] },
+        confinement: { holder: 'ci', volumes: [], stacks: [], inherited_volumes: [], routes: [], shares: [] },
       };
       const object = convertService(CONFINED_STACKS, unchecked);
       await store.update(() => [{ action: 'update', kind: 'service', object }]);

@@ -9,12 +9,13 @@ import type { Clock, Millis } from '../../../lib/clock.js';
 import { millisToNanos } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { FEATURE_LEVEL } from '../../../lib/version.js';
+import { listWritableSharedPaths } from '../../../model/access/shares.js';
 import { isReaderNode } from '../../../model/node/readers.js';
 import { getNodeReason } from '../../../model/reasons.js';
 import type { LogRules } from '../../../proto/gen/swarm/v1/LogRules.js';
 import type { ManagerMessageInput } from '../../../proto/gen/swarm/v1/ManagerMessage.js';
 import { isSameMessage } from '../../../proto/objects.js';
-import type { Node } from '../../../proto/types.js';
+import type { Cluster, Node } from '../../../proto/types.js';
 import { getTrustedRootsPem } from '../../access/ca/cluster.js';
 import { getEffectiveRole } from '../../rules/objects/role.js';
 import type { Commit, StoreEvent, StoreView } from '../../store/types.js';
@@ -131,10 +132,7 @@ export class AssignmentFeed {
         this.#enqueue(session);
       }
       if (event.kind === 'node') this.#handleNodeEvent(event);
-      if (
-        event.kind === 'cluster' &&
-        (event.action !== 'update' || getTrustedRootsPem(event.old) !== getTrustedRootsPem(event.object))
-      )
+      if (event.kind === 'cluster' && (event.action !== 'update' || changesManagerList(event.old, event.object)))
         this.#enqueueAll(this.#needManagerList);
     }
     if (commit.events.some(changesLogRules)) {
@@ -260,8 +258,11 @@ function buildManagerListMessage(nodeId: string, addrs: string[], view: StoreVie
   const roots = Buffer.from(cluster ? getTrustedRootsPem(cluster) : '');
   const roots_within = view.nodes.size * RENEWAL_MS_PER_NODE;
   const nodeFields = { role: getEffectiveRole(node), notice: getNodeNotice(node), may_read: isReaderNode(node) };
-  return { managers: { addrs, ...nodeFields, roots, roots_within } };
+  return { managers: { addrs, ...nodeFields, roots, roots_within, shared_folders: listWritableSharedPaths(cluster) } };
 }
+
+const changesManagerList = (before: Cluster, after: Cluster): boolean =>
+  getTrustedRootsPem(before) !== getTrustedRootsPem(after) || !isSameMessage(before.shares, after.shares);
 
 /** Whether a change of a node affects the message that `buildManagerListMessage` builds for it. */
 const affectsManagerList = (before: Node, after: Node): boolean =>

@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { FEATURE_LEVEL } from '../../../lib/version.js';
 import { listServiceViolations } from '../../../model/access/confinement.js';
+import { formatCapabilityShare } from '../../../model/access/shares.js';
+import { CONTAINED_CAPABILITIES } from '../../../model/service/capabilities.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import type { ContainerSpecInput } from '../../../proto/gen/swarm/v1/ContainerSpec.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
@@ -240,7 +242,13 @@ test('a copy has no way to its host, its devices or its log server', () => {
   const all = service('shop_all', { capability_add: ['ALL'], capability_drop: ['CAP_NET_RAW'] });
   const plan = clusterOf('h1').plan({ services: [radio, vpn, all] }, { stack: 'try' }, { '/srv': 'folder' });
   const [first, second, third] = plan.services.map(({ spec }) => spec.task_template.container_spec);
-  assert.deepEqual(listServiceViolations(plan.services[0]!.spec), ['mounts /srv of its node', 'adds capabilities']);
+  assert.deepEqual(
+    listServiceViolations(plan.services[0]!.spec, [
+      'path:/srv:ro',
+      ...CONTAINED_CAPABILITIES.map(formatCapabilityShare),
+    ]),
+    [],
+  );
   assert.deepEqual(
     [first!.privileges?.no_new_privileges, first!.mounts[0]!.bind_options?.read_only_non_recursive],
     [true, false],

@@ -128,7 +128,7 @@ export function acceptDeploy(
     const current = view.services.byName(name);
     const former = rollbackTarget?.confinements[name];
     const confinement =
-      createConfinement(view, holder, current) ?? (former && allowAddedRoutes(former, current?.spec, spec));
+      createConfinement(view, holder, stack, current) ?? (former && allowAddedRoutes(former, current?.spec, spec));
     return confinement ? [[name, confinement] as const] : [];
   });
   const possibleUpgrades = work.changed.flatMap(({ spec }) =>

@@ -8,6 +8,7 @@ import type { Clock } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { generateId } from '../../../lib/id.js';
 import type { Random } from '../../../lib/random.js';
+import { getStoredShares, withStackShares } from '../../../model/access/shares.js';
 import { listUndoableRemovals } from '../../../model/revision/stack-history.js';
 import { collectReferencedIds, withSuccessors } from '../../../model/revision/successors.js';
 import { ensureStackOwnsNetwork } from '../../../model/stack/network-owner.js';
@@ -105,8 +106,16 @@ export async function purgeStack(
       ...view.removedObjects.byStack(stack).map(buildTombstoneRemoval),
       ...view.stackRevisions.byStack(stack).map((revision) => writeRevision('remove', revision)),
       ...(with_variables ? buildVariablesRemoval(view, stack) : []),
+      ...buildSharesRemoval(view, stack),
     ];
   });
+}
+
+/** A later stack of this name may be somebody else's. */
+function buildSharesRemoval(view: StoreView, stack: string): StoreChange[] {
+  const cluster = view.cluster();
+  if (!cluster || getStoredShares(cluster, stack).length === 0) return [];
+  return [{ action: 'update', kind: 'cluster', object: withStackShares(cluster, stack, []) }];
 }
 
 /** Commits changes in as many transactions as necessary, until none remain. */

@@ -58,7 +58,10 @@ test('turns: a volume that was left over is refused on its node, until an admini
   const table = await withLeftVolume();
   const web = service('web', CI, FILES);
   assert.equal(await table.deploy(CI, [web]), '');
-  assert.match(lastError(table), /ci has caused: it mounts the volume shop_files, .*--share volume:shop_files/);
+  assert.match(
+    lastError(table),
+    /ci has caused: it mounts the volume shop_files, .*stack share shop volume:shop_files/,
+  );
   await table.update(ADMIN, { ...web, ...replicas(2), sticky: true } as typeof web);
   assert.deepEqual(powersOfCi(table), [], 'a change of something else allows nothing');
 

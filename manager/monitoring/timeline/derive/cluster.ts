@@ -6,6 +6,7 @@
  * `message` groups nested fields, and `hidden` omits a setting. The format `always` shows any value, even zero or
  * false.
  */
+import { getStoredShares } from '../../../../model/access/shares.js';
 import { STACK_LABEL } from '../../../../model/labels.js';
 import { getNodeName } from '../../../../model/node/name.js';
 import { getMaintenanceHosts } from '../../../../model/route/maintenance.js';
@@ -90,6 +91,7 @@ export function deriveClusterEntries(
     if (!hostsBefore.has(host)) entries.push({ subject, type: 'maintenance.started', facts: { host } });
   for (const host of hostsBefore)
     if (!hostsAfter.has(host)) entries.push({ subject, type: 'maintenance.ended', facts: { host } });
+  entries.push(...listShareEntries('share.removed', old, current), ...listShareEntries('share.added', current, old));
   const changed = diffSettings(settingsDiffRules, getSettings(old), getSettings(current));
   if (changed.length > 0) entries.push({ subject, type: 'cluster.updated', differences: changed });
   for (const [what, getValue] of Object.entries(ROTATABLE_SECRETS)) {
@@ -99,6 +101,18 @@ export function deriveClusterEntries(
   }
   return entries;
 }
+
+/** Returns an entry for each stack that has shares in `cluster` which it lacks in `other`. */
+const listShareEntries = (
+  type: 'share.added' | 'share.removed',
+  cluster: Cluster,
+  other: Cluster,
+): TimelineEntryDraft[] =>
+  cluster.shares.flatMap(({ stack, items }) => {
+    const otherItems = getStoredShares(other, stack);
+    const shares = items.filter((item) => !otherItems.includes(item)).join(', ');
+    return shares === '' ? [] : { subject: { kind: 'stack', id: stack, name: stack }, type, stack, facts: { shares } };
+  });
 
 /** Returns the entry for a purge: the deletion of a service's stored logs. */
 function toPurgeEntry({ services }: StoreView, name: string): TimelineEntryDraft {

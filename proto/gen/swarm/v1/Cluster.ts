@@ -8,6 +8,7 @@ import type { DowntimeInput as _swarm_v1_DowntimeInput, Downtime as _swarm_v1_Do
 import type { LogPurgeInput as _swarm_v1_LogPurgeInput, LogPurge as _swarm_v1_LogPurge } from '../../swarm/v1/LogPurge.js';
 import type { MaintenanceInput as _swarm_v1_MaintenanceInput, Maintenance as _swarm_v1_Maintenance } from '../../swarm/v1/Maintenance.js';
 import type { SystemImageInput as _swarm_v1_SystemImageInput, SystemImage as _swarm_v1_SystemImage } from '../../swarm/v1/SystemImage.js';
+import type { StackSharesInput as _swarm_v1_StackSharesInput, StackShares as _swarm_v1_StackShares } from '../../swarm/v1/StackShares.js';
 
 export interface ClusterInput {
   'id'?: (string);
@@ -32,6 +33,7 @@ export interface ClusterInput {
   'tests_paths'?: (boolean);
   'lost_images'?: (string)[];
   'system_images'?: (_swarm_v1_SystemImageInput)[];
+  'shares'?: (_swarm_v1_StackSharesInput)[];
   'private_copy_nodes'?: (string)[];
   'backup_key'?: (Buffer | Uint8Array | string);
 }
@@ -59,6 +61,7 @@ export interface Cluster {
   'tests_paths': (boolean);
   'lost_images': (string)[];
   'system_images': (_swarm_v1_SystemImage)[];
+  'shares': (_swarm_v1_StackShares)[];
   'private_copy_nodes': (string)[];
   'backup_key': (Buffer);
 }

@@ -7,6 +7,7 @@ export interface ConfinementInput {
   'stacks'?: (string)[];
   'inherited_volumes'?: (string)[];
   'routes'?: (string)[];
+  'shares'?: (string)[];
 }
 
 export interface Confinement {
@@ -15,4 +16,5 @@ export interface Confinement {
   'stacks': (string)[];
   'inherited_volumes': (string)[];
   'routes': (string)[];
+  'shares': (string)[];
 }

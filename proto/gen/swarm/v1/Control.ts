@@ -176,6 +176,8 @@ import type { SetSilenceRequestInput as _swarm_v1_SetSilenceRequestInput, SetSil
 import type { SetStackVariablesRequestInput as _swarm_v1_SetStackVariablesRequestInput, SetStackVariablesRequest as _swarm_v1_SetStackVariablesRequest } from '../../swarm/v1/SetStackVariablesRequest.js';
 import type { SetStoppedRequestInput as _swarm_v1_SetStoppedRequestInput, SetStoppedRequest as _swarm_v1_SetStoppedRequest } from '../../swarm/v1/SetStoppedRequest.js';
 import type { SetStoppedResponseInput as _swarm_v1_SetStoppedResponseInput, SetStoppedResponse as _swarm_v1_SetStoppedResponse } from '../../swarm/v1/SetStoppedResponse.js';
+import type { ShareWithStackRequestInput as _swarm_v1_ShareWithStackRequestInput, ShareWithStackRequest as _swarm_v1_ShareWithStackRequest } from '../../swarm/v1/ShareWithStackRequest.js';
+import type { ShareWithStackResponseInput as _swarm_v1_ShareWithStackResponseInput, ShareWithStackResponse as _swarm_v1_ShareWithStackResponse } from '../../swarm/v1/ShareWithStackResponse.js';
 import type { SilenceInput as _swarm_v1_SilenceInput, Silence as _swarm_v1_Silence } from '../../swarm/v1/Silence.js';
 import type { StackBackupInput as _swarm_v1_StackBackupInput, StackBackup as _swarm_v1_StackBackup } from '../../swarm/v1/StackBackup.js';
 import type { StackFollowInput as _swarm_v1_StackFollowInput, StackFollow as _swarm_v1_StackFollow } from '../../swarm/v1/StackFollow.js';
@@ -1204,6 +1206,15 @@ export interface ControlClient extends grpc.Client {
   setStopped(argument: _swarm_v1_SetStoppedRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_SetStoppedResponse>): grpc.ClientUnaryCall;
   setStopped(argument: _swarm_v1_SetStoppedRequestInput, callback: grpc.requestCallback<_swarm_v1_SetStoppedResponse>): grpc.ClientUnaryCall;
   
+  ShareWithStack(argument: _swarm_v1_ShareWithStackRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ShareWithStackResponse>): grpc.ClientUnaryCall;
+  ShareWithStack(argument: _swarm_v1_ShareWithStackRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_ShareWithStackResponse>): grpc.ClientUnaryCall;
+  ShareWithStack(argument: _swarm_v1_ShareWithStackRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ShareWithStackResponse>): grpc.ClientUnaryCall;
+  ShareWithStack(argument: _swarm_v1_ShareWithStackRequestInput, callback: grpc.requestCallback<_swarm_v1_ShareWithStackResponse>): grpc.ClientUnaryCall;
+  shareWithStack(argument: _swarm_v1_ShareWithStackRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ShareWithStackResponse>): grpc.ClientUnaryCall;
+  shareWithStack(argument: _swarm_v1_ShareWithStackRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_ShareWithStackResponse>): grpc.ClientUnaryCall;
+  shareWithStack(argument: _swarm_v1_ShareWithStackRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ShareWithStackResponse>): grpc.ClientUnaryCall;
+  shareWithStack(argument: _swarm_v1_ShareWithStackRequestInput, callback: grpc.requestCallback<_swarm_v1_ShareWithStackResponse>): grpc.ClientUnaryCall;
+  
   StreamConfigs(argument: _swarm_v1_ListRequestInput, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ListConfigsResponse>;
   StreamConfigs(argument: _swarm_v1_ListRequestInput, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ListConfigsResponse>;
   streamConfigs(argument: _swarm_v1_ListRequestInput, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ListConfigsResponse>;
@@ -1597,6 +1608,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   SetStopped: grpc.handleUnaryCall<_swarm_v1_SetStoppedRequest, _swarm_v1_SetStoppedResponseInput>;
   
+  ShareWithStack: grpc.handleUnaryCall<_swarm_v1_ShareWithStackRequest, _swarm_v1_ShareWithStackResponseInput>;
+  
   StreamConfigs: grpc.handleServerStreamingCall<_swarm_v1_ListRequest, _swarm_v1_ListConfigsResponseInput>;
   
   StreamNetworks: grpc.handleServerStreamingCall<_swarm_v1_ListRequest, _swarm_v1_ListNetworksResponseInput>;
@@ -1756,6 +1769,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   SetSilence: MethodDefinition<_swarm_v1_SetSilenceRequestInput, _swarm_v1_SilenceInput, _swarm_v1_SetSilenceRequest, _swarm_v1_Silence>
   SetStackVariables: MethodDefinition<_swarm_v1_SetStackVariablesRequestInput, _swarm_v1_VariableListInput, _swarm_v1_SetStackVariablesRequest, _swarm_v1_VariableList>
   SetStopped: MethodDefinition<_swarm_v1_SetStoppedRequestInput, _swarm_v1_SetStoppedResponseInput, _swarm_v1_SetStoppedRequest, _swarm_v1_SetStoppedResponse>
+  ShareWithStack: MethodDefinition<_swarm_v1_ShareWithStackRequestInput, _swarm_v1_ShareWithStackResponseInput, _swarm_v1_ShareWithStackRequest, _swarm_v1_ShareWithStackResponse>
   StreamConfigs: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListConfigsResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListConfigsResponse>
   StreamNetworks: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListNetworksResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListNetworksResponse>
   StreamNodes: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListNodesResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListNodesResponse>

@@ -9,6 +9,7 @@ export interface ManagerListInput {
   'roots'?: (Buffer | Uint8Array | string);
   'roots_within'?: (number);
   'may_read'?: (boolean);
+  'shared_folders'?: (string)[];
 }
 
 export interface ManagerList {
@@ -18,4 +19,5 @@ export interface ManagerList {
   'roots': (Buffer);
   'roots_within': (number);
   'may_read': (boolean);
+  'shared_folders': (string)[];
 }
