@@ -7,11 +7,13 @@ import { NODE_LABEL } from '../engine/labels.js';
 import { TaskFolder, type TaskFileStore } from './dependencies/folder.js';
 import { describeNode } from './description.js';
 import { ImageGarbageCollector } from './disk/image-gc.js';
+import { createFilesystemCheck } from './host-paths/calls.js';
 import { createProxyCallHandlers } from './ingress/calls.js';
 import { LogKeeper } from './kept-logs/kept-logs.js';
 import type { NodeNetworkController } from './network/network-controller.js';
 import type { AgentOptions } from './options.js';
 import { removeAllContainers } from './remove-all.js';
+import { SharedFolderGuard } from './shared-folders/guard.js';
 import { ShortcomingMonitor } from './shortcomings.js';
 import { runBestEffort } from './subsystems/best-effort.js';
 import { createSqliteRecovery } from './sqlite/recovery.js';
@@ -36,6 +38,7 @@ export class Agent {
   readonly #stopController = new AbortController();
   readonly #taskLookup = new TaskLookup();
   readonly #taskFiles: TaskFileStore;
+  readonly #sharedFolders: SharedFolderGuard | undefined;
   readonly #engine: EngineSubsystem;
   readonly #session: SessionSubsystem;
   readonly #shortcomings: ShortcomingMonitor | undefined;
@@ -57,6 +60,8 @@ export class Agent {
     const hostname = (): string => this.#engine.lastInfo?.hostname ?? nodeId;
     this.#options = options;
     this.#taskFiles = options.taskFiles ?? new TaskFolder({ path: options.tasksDir, log });
+    this.#sharedFolders =
+      engine.client && new SharedFolderGuard({ ...options, seesEngineFiles: createFilesystemCheck(engine.client) });
     this.#engine = new EngineSubsystem(options, { onChange, signal });
     this.#session = new SessionSubsystem(options);
     this.#shortcomings = findShortcomings && new ShortcomingMonitor({ findShortcomings, onChange, clock, log });
@@ -170,6 +175,7 @@ export class Agent {
     await removeAllContainers(engine, nodeId, log, createSqliteRecovery(engine, this.#options));
     const leftovers = await this.#networks.remove();
     await runBestEffort(log, 'cannot remove the folder of files of tasks', () => this.#taskFiles.remove());
+    await runBestEffort(log, 'cannot unmount shared folders', async () => this.#sharedFolders?.pins.sweep(new Set()));
     await runBestEffort(log, 'cannot remove the private copies', async () => this.#tunnels?.freezes?.removeCopies());
     return leftovers;
   }
@@ -181,7 +187,16 @@ export class Agent {
     const findReadyCheck = (id: string) => tasks.findReadyCheck(id);
     return tunnels?.(
       { isTaskContainer: (id) => tasks.hasContainer(id), findLogRedaction: this.findLogRedaction },
-      { nodeId, engine, puller: this.#images, allowed, taskFiles: this.#taskFiles, findRedactor, findReadyCheck },
+      {
+        nodeId,
+        engine,
+        puller: this.#images,
+        allowed,
+        taskFiles: this.#taskFiles,
+        sharedFolders: this.#sharedFolders,
+        findRedactor,
+        findReadyCheck,
+      },
       { ...this.#logKeeper?.calls, ...this.#images.calls, ...createProxyCallHandlers(() => this.#networks.proxy) },
       () => this.#data.handleVolumeRemoved(),
     );
@@ -195,6 +210,7 @@ export class Agent {
       data: this.#data,
       images: this.#images,
       files: this.#taskFiles,
+      sharedFolders: this.#sharedFolders,
       logKeeper: this.#logKeeper,
       tunnels: this.#tunnels,
     };
@@ -249,6 +265,7 @@ export class Agent {
       ...{ worker, withdrawal },
       networkSession: this.#networks.sessionHandler,
       shortcomingMonitor: this.#shortcomings,
+      sharedFolders: this.#sharedFolders,
       logKeeper: this.#logKeeper,
       tunnels: this.#tunnels,
       owner: this.#options.owner,

@@ -3,6 +3,7 @@ import type { LogKeeper } from './kept-logs/kept-logs.js';
 import type { NetworkSessionHandler } from './network-session.js';
 import type { AgentOwner } from './owner.js';
 import type { SessionHandlers } from './session-receiver.js';
+import type { SharedFolderGuard } from './shared-folders/guard.js';
 import type { ShortcomingMonitor } from './shortcomings.js';
 import type { AgentTunnels } from './tunnels.js';
 import type { SampleOutbox } from './usage/outbox.js';
@@ -18,6 +19,7 @@ export interface SessionConsumers {
   samples: SampleOutbox;
   /** Watches for requirements that this host does not meet. */
   shortcomingMonitor: ShortcomingMonitor | undefined;
+  sharedFolders: SharedFolderGuard | undefined;
   /** Copies the tasks' logs to this node's disk. */
   logKeeper: LogKeeper | undefined;
   /** Opens the connections through which a manager reaches this node's containers and volumes. */
@@ -59,8 +61,10 @@ export function createSessionHandlers(getConsumers: () => SessionConsumers): Ses
       owner.onCopied(reason);
     },
     onRemoved: () => void getConsumers().tunnels?.removalCleaner?.handleRefusal(),
-    onManagers: ({ addrs, role, notice, roots, roots_within, may_read }, addr) =>
-      getConsumers().owner.onUpdate({
+    onManagers({ addrs, role, notice, roots, roots_within, may_read, shared_folders }, addr) {
+      const { sharedFolders, owner } = getConsumers();
+      void sharedFolders?.setFolders(shared_folders);
+      owner.onUpdate({
         addr,
         mayRead: may_read,
         managers: addrs,
@@ -68,7 +72,8 @@ export function createSessionHandlers(getConsumers: () => SessionConsumers): Ses
         notice,
         roots: roots.toString('utf8'),
         rootsWithin: roots_within,
-      }),
+      });
+    },
     onLogRules: (rules) => getConsumers().logKeeper?.applyRules(rules),
     onTunnelRequest: (request) => getConsumers().tunnels?.open(request),
   };

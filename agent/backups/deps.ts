@@ -14,6 +14,7 @@ import type { Engine } from '../engine/engine.js';
 import type { FreezeService } from '../freeze/service.js';
 import type { MemoryGate } from '../memory-gate.js';
 import type { TaskProjectMounts } from '../project/project-mounts.js';
+import type { SharedFolderGuard } from '../shared-folders/guard.js';
 import type { ImagePuller } from '../task/images.js';
 import type { StagingVolumeManager } from '../volumes/staging.js';
 import type { VolumeGuard } from '../volumes/volume-guard.js';
@@ -35,6 +36,8 @@ export interface TaskRuntime {
   allowed: readonly string[];
   /** Holds the files that are mounted into containers, such as secrets and configs. */
   taskFiles: TaskFileStore;
+  /** Undefined for an engine whose containers have no files. */
+  sharedFolders?: SharedFolderGuard | undefined;
   /**
    * Returns a function that removes secret values from a text: the values of the container's variables that only tasks
    * may see.

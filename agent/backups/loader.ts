@@ -76,7 +76,7 @@ export async function withLoader<Result>(
  * request.
  */
 async function createTaskPreparer(deps: BackupDeps, { secrets, configs }: RestoreLoader): Promise<TaskPreparer> {
-  const { nodeId, allowed, engine, taskFiles: folder, projectMounts } = deps;
+  const { nodeId, allowed, engine, taskFiles: folder, projectMounts, sharedFolders } = deps;
   const withData = <SecretOrConfig extends { spec: object }>(item: SecretOrConfig, data: string): SecretOrConfig => ({
     ...item,
     spec: { ...item.spec, data: Buffer.from(data, 'base64') },
@@ -86,7 +86,7 @@ async function createTaskPreparer(deps: BackupDeps, { secrets, configs }: Restor
   const store = { secret: (id: string) => secretsById.get(id), config: (id: string) => configsById.get(id) };
   const info = await engine.info();
   return new TaskPreparer({
-    ...{ nodeId, allowed, info: () => info, store, folder, projectMounts },
+    ...{ nodeId, allowed, info: () => info, store, folder, projectMounts, sharedFolders },
     // A loader has no networks, and writes only to a new staging volume.
     networks: undefined,
     volumes: undefined,

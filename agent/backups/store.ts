@@ -12,6 +12,7 @@ import { basename } from 'node:path';
 import type { MountSettings } from 'dockerode';
 import { must } from '../../lib/assert.js';
 import { hasCode, getErrorMessage, swarmError } from '../../lib/errors.js';
+import { generateId } from '../../lib/id.js';
 import { limits } from '../../lib/limits.js';
 import { runWithTimeout, raceWithAbort } from '../../lib/timeout.js';
 import type { BackupSource } from '../../model/volume/calls/backup.js';
@@ -25,6 +26,7 @@ import { isBackupContainer, type BackupDeps } from './deps.js';
 import type { ByteSource } from '../exec/exec.js';
 import { resolveExistingFolder } from '../host-folders/resolve.js';
 import { listFolderWriters } from '../host-folders/writable-binds.js';
+import { isBelowAny } from '../shared-folders/links.js';
 import { pruneRepository } from './maintenance.js';
 import type { ResticLine } from './output.js';
 import type { PoolDeps } from './pool.js';
@@ -81,8 +83,11 @@ async function createSnapshot(deps: PoolDeps, request: BackupRequest, context: N
   const checkEarly = (): Promise<void> =>
     checkVolume(deps, usesBarrier && source.kind === 'files' ? { ...source, atRest: false } : source);
   await checkEarly();
-  const mounts = source.kind === 'files' ? [await createDataMount(deps, source)] : [];
-  const options = { ...repository, pool, signal, mounts, onCreated: checkEarly };
+  const mount = source.kind === 'files' ? await createDataMount(deps, source) : undefined;
+  await using pin = mount && (await pinSharedSource(deps, mount));
+  const mounts = mount ? [{ ...mount, ...(pin && { Source: pin.path }) }] : [];
+  // The engine cannot write into a container whose pin is gone, so that one is not kept for later calls.
+  const options = { ...repository, ...(!pin && { pool }), signal, mounts, onCreated: checkEarly };
   try {
     return await deps.pools.use(options, async (container) => {
       const restic = new Restic(container, formatRepositoryFolder(repository));
@@ -121,6 +126,17 @@ async function createSnapshot(deps: PoolDeps, request: BackupRequest, context: N
     if (hasCode(error, 'HOLDER_FULL')) await removeFailedUpload(deps, request, signal);
     throw error;
   }
+}
+
+/** A container could put a link into the path before the engine mounts it. */
+async function pinSharedSource(
+  { sharedFolders, random }: BackupDeps,
+  { Type, Source: path }: MountSettings,
+): Promise<(AsyncDisposable & { path: string }) | undefined> {
+  if (Type !== 'bind' || !sharedFolders || !isBelowAny(path, sharedFolders.folders)) return undefined;
+  const [{ pins }, owner] = [sharedFolders, generateId(random)];
+  const [pin] = await pins.pin(owner, [{ path, mode: 'read-only', creates: false }]);
+  return { path: must(pin, 'a pin'), [Symbol.asyncDispose]: () => pins.release(owner) };
 }
 
 /** The part of the backup that did fit would take the room of other backups. */

@@ -1,6 +1,7 @@
 /** Lists an engine's running containers that have mounts, each with its program and its mounts. */
 import type { ContainerInfo, ContainerInspectInfo } from 'dockerode';
 import type { EngineClient } from '../../engine/client.js';
+import { toHostPath } from '../shared-folders/pins.js';
 import type { RunningContainerInfo } from './engine.js';
 
 export async function listRunningContainers(
@@ -19,7 +20,9 @@ export async function listRunningContainers(
       command: [program, ...args],
       env: config.Env ?? [],
       mounts: mounts.flatMap(({ Type: type, Name: volume, Source: path, Destination: target, RW: isWritable }) =>
-        type === 'bind' || type === 'volume' ? { type, source: volume ?? path, target, read_only: !isWritable } : [],
+        type === 'bind' || type === 'volume'
+          ? { type, source: volume ?? toHostPath(path), target, read_only: !isWritable }
+          : [],
       ),
     });
   }

@@ -5,7 +5,7 @@
  * What it contains is recorded only in memory. After a restart, which may have been a power loss, it is made anew.
  */
 import { constants, existsSync } from 'node:fs';
-import { chmod, copyFile, lstat, mkdir, stat, writeFile } from 'node:fs/promises';
+import { chmod, copyFile, mkdir, stat, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import type { EngineVolume } from '../../engine/archives/volume-folder.js';
 import { must } from '../../lib/assert.js';
@@ -35,6 +35,7 @@ import { withSafeMount } from './safe-mount.js';
 import { findSparseFiles } from './sparse.js';
 import type { PassOptions } from './tools.js';
 import { hasStaleXattrs } from './xattrs.js';
+import { openWithoutLinks } from '../shared-folders/links.js';
 
 /** A copy that has the volume's files of one moment. */
 export interface FrozenState {
@@ -103,9 +104,11 @@ export class PrivateCopy {
       const host = this.source?.folder;
       if (host === undefined) return use(new CopyUpdater(this, { source: join(root, basename(data)), target }, clock));
       return withSafeMount({ name, folder: host }, async (source) => {
-        // The mount follows a link that has taken the folder's place since it was resolved.
-        const [mounted, named] = [await stat(source), await lstat(host)];
-        if (mounted.dev !== named.dev || mounted.ino !== named.ino)
+        // The mount follows a link that has taken the place of the folder, or of one above it, since it was resolved.
+        const [opening] = await Promise.allSettled([openWithoutLinks(host)]);
+        await using folder = opening.status === 'fulfilled' ? opening.value : undefined;
+        const [mounted, named] = [await stat(source), await folder?.stat()];
+        if (mounted.dev !== named?.dev || mounted.ino !== named.ino)
           throw swarmError('FREEZE_DISTURBED', { name, why: `${host} was replaced. Try again` });
         return use(new CopyUpdater(this, { source, target }, clock));
       });

@@ -20,6 +20,7 @@ function createHost(t: TestContext, files: Record<string, string>, mounted: stri
   const Mounts = mounted.map((path) => ({ Type: 'bind', Source: at(path), RW: true }));
   const engine = {
     client: { find: () => Promise.resolve({ DockerRootDir: root }) },
+    listSharedFolders: () => [at('shared')],
     listLocalVolumes: () => Promise.resolve([]),
     listContainers: () => Promise.resolve([{ Id: 'c', Names: ['/web'], Labels: {}, Mounts }]),
   } as unknown as VolumeEngine;
@@ -57,6 +58,14 @@ test('a path is neither read nor replaced through a link that a container can ch
   symlinkSync(host.at('other'), host.at('shop/uploads'));
   for (const call of [host.check, host.stage, host.adopt])
     await assert.rejects(call('shop/uploads'), /the container web can change the link/);
+  assert.deepEqual(readdirSync(host.at('other')), ['key']);
+});
+
+test('a link in a shared folder is refused although its container is gone', async (t) => {
+  const host = createHost(t, { 'shared/page': '', 'other/key': 'secret' });
+  symlinkSync(host.at('other'), host.at('shared/uploads'));
+  for (const call of [host.check, host.stage, host.adopt])
+    await assert.rejects(call('shared/uploads'), /is a symbolic link in a shared folder/);
   assert.deepEqual(readdirSync(host.at('other')), ['key']);
 });
 

@@ -50,8 +50,9 @@ export class FolderBackupService {
     if (await isKept(request, folder)) return;
     const isAbove = ({ source }: WritableBind): boolean =>
       [folder.path, folder.realPath].some((path) => path.startsWith(`${source}/`));
-    if (!folder.isMountPoint && !(await this.#listWriters(folder)).some(isAbove))
-      await this.#prepare(request, folder, filled, signal);
+    if (folder.isMountPoint || (await this.#listWriters(folder)).some(isAbove)) return;
+    await this.#assertUnmoved(folder);
+    await this.#prepare(request, folder, filled, signal);
   }
 
   async #adopt(request: FolderRestore, filled: EngineVolume, signal: AbortSignal): Promise<string> {
@@ -60,12 +61,19 @@ export class FolderBackupService {
     const assertUnused = async (): Promise<void> => {
       const writers = (await this.#listWriters(folder)).map(({ container }) => container);
       if (writers.length > 0) throw createInUseError(folder.path, writers, '. Stop them first');
+      await this.#assertUnmoved(folder);
     };
     await assertUnused();
     const plan = await this.#prepare(request, folder, filled, signal);
     await assertUnused();
     signal.throwIfAborted();
     return replaceData(plan, this.#clock);
+  }
+
+  /** A container may have put a link into the path just before it ended. */
+  async #assertUnmoved({ path, realPath }: ResolvedFolder): Promise<void> {
+    if ((await resolveFolder(this.#engine, path)).realPath !== realPath)
+      throw createFolderError(path, 'it has changed during the restore');
   }
 
   async #listWriters({ path, realPath }: ResolvedFolder): Promise<WritableBind[]> {

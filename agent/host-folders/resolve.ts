@@ -1,11 +1,11 @@
 /** Finds the real place of a host folder, and refuses one at which root must not read or replace files. */
 import type { Stats } from 'node:fs';
-import { lstat, readFile, readlink } from 'node:fs/promises';
-import { join } from 'node:path';
+import { lstat, readFile } from 'node:fs/promises';
 import { swarmError } from '../../lib/errors.js';
 import { isUserPath, isWithin } from '../../model/host-paths/binds.js';
 import { createFilesystemCheck } from '../host-paths/calls.js';
 import { isOnSharedMount, parseMountInfo } from '../host-paths/mount-table.js';
+import { followLinks, isBelowAny } from '../shared-folders/links.js';
 import type { VolumeEngine } from '../volumes/engine.js';
 import { ignoreVanished, rethrowFileError } from '../volumes/tree.js';
 import { listWritableBinds } from './writable-binds.js';
@@ -20,9 +20,6 @@ export interface ResolvedFolder {
   isMountPoint: boolean;
 }
 
-/** As many as the kernel follows. */
-const LINKS_MAX = 40;
-
 export const createFolderError = (path: string, why: string): Error =>
   swarmError('HOST_FOLDER_UNUSABLE', { path, why });
 
@@ -33,7 +30,7 @@ export const createFolderError = (path: string, why: string): Error =>
 export async function resolveFolder(engine: VolumeEngine, path: string): Promise<ResolvedFolder> {
   if (!(await createFilesystemCheck(engine.client)()))
     throw createFolderError(path, 'swarmd does not see the files of its engine');
-  const { realPath, links } = await followLinks(path).catch(rethrowFileError);
+  const { realPath, links } = await resolveTrustedLinks(engine, path);
   for (const { source, container } of links.length > 0 ? await listWritableBinds(engine, { all: true }) : []) {
     const link = links.find((each) => each !== source && isWithin(each, source));
     if (link !== undefined)
@@ -50,6 +47,21 @@ export async function resolveFolder(engine: VolumeEngine, path: string): Promise
   return { path, realPath, stats, isMountPoint: mounts.some(({ point }) => point === realPath) };
 }
 
+/**
+ * Refuses a link in a shared folder, whose container may be gone by now. The result has each link in both of the forms
+ * that mounts may have. Throws HOST_FOLDER_UNUSABLE.
+ */
+export async function resolveTrustedLinks(
+  engine: VolumeEngine,
+  path: string,
+): Promise<{ realPath: string; links: string[] }> {
+  const found = await followLinks(path).catch(rethrowFileError);
+  if (!found) throw createFolderError(path, 'its symbolic links form a loop');
+  const planted = found.links.find((link) => isBelowAny(link, engine.listSharedFolders()));
+  if (planted !== undefined) throw createFolderError(path, `${planted} is a symbolic link in a shared folder`);
+  return { realPath: found.realPath, links: [...found.links, ...found.spellings] };
+}
+
 /** Like `resolveFolder`, for a path that must exist. */
 export async function resolveExistingFolder(
   engine: VolumeEngine,
@@ -58,26 +70,4 @@ export async function resolveExistingFolder(
   const { stats, ...folder } = await resolveFolder(engine, path);
   if (!stats) throw createFolderError(path, 'it is missing on its node');
   return { ...folder, stats };
-}
-
-/** `links` has each link by its real place, and also as the path spells it, since mounts may have either form. */
-async function followLinks(path: string): Promise<{ realPath: string; links: string[] }> {
-  const links: string[] = [];
-  let [realPath, spelled, count] = ['/', '/', 0];
-  for (const part of path.split('/')) {
-    spelled = join(spelled, part);
-    for (const names = [part]; names.length > 0;) {
-      const next = join(realPath, names.shift() ?? '');
-      if (!(await lstat(next).catch(ignoreVanished))?.isSymbolicLink()) {
-        realPath = next;
-        continue;
-      }
-      if (++count > LINKS_MAX) throw createFolderError(path, 'its symbolic links form a loop');
-      links.push(next, spelled);
-      const target = await readlink(next);
-      if (target.startsWith('/')) realPath = '/';
-      names.unshift(...target.split('/'));
-    }
-  }
-  return { realPath, links };
 }

@@ -3,6 +3,7 @@ import { findHostFolder } from '../../model/directories/storage.js';
 import { isUserPath, isWithin } from '../../model/host-paths/binds.js';
 import { cleanPath } from '../../model/host-paths/entries.js';
 import { makeMount } from '../../proto/blank.js';
+import { toHostPath } from '../shared-folders/pins.js';
 import { formatContainerNames, type VolumeEngine, type VolumeUserContainer } from '../volumes/engine.js';
 
 interface ContainerWithMounts extends VolumeUserContainer {
@@ -28,7 +29,7 @@ export async function listWritableBinds(engine: VolumeEngine, { all = false } = 
   const containers: ContainerWithMounts[] = await engine.listContainers({}, all);
   return containers.flatMap((container) =>
     (container.Mounts ?? []).flatMap(({ Type, Name = '', Source, RW }) => {
-      const source = Type === 'bind' ? Source : devices.get(Name);
+      const source = Type === 'bind' ? toHostPath(Source) : devices.get(Name);
       if (!RW || source === undefined || !isUserPath(cleanPath(source))) return [];
       return { source: cleanPath(source), container: { ...container, name: formatContainerNames([container]) } };
     }),

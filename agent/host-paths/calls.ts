@@ -11,12 +11,17 @@ import type { EngineClient } from '../../engine/client.js';
 import type { Clock } from '../../lib/clock.js';
 import { UNKNOWN_PATH_STATE, type HostPathCalls } from '../../model/host-paths/calls.js';
 import type { NodeCallHandlers } from '../server/calls.js';
+import { followLinks, isBelowAny } from '../shared-folders/links.js';
 import { SOCKET_PROBE, PathInspector, type PathInspection } from './path-inspector.js';
 import { findContainerId, isOnSharedMount, parseMountInfo, type MountEntry } from './mount-table.js';
 
 type EngineReader = Pick<EngineClient, 'find'>;
 
-export function createHostPathHandlers(engine: EngineReader, clock: Clock): NodeCallHandlers<keyof HostPathCalls> {
+export function createHostPathHandlers(
+  engine: EngineReader,
+  clock: Clock,
+  listSharedFolders: () => readonly string[] = () => [],
+): NodeCallHandlers<keyof HostPathCalls> {
   const contentInspector = new PathInspector(clock);
   const socketInspector = new PathInspector(clock, SOCKET_PROBE);
   const seesEngineFiles = createFilesystemCheck(engine);
@@ -24,6 +29,8 @@ export function createHostPathHandlers(engine: EngineReader, clock: Clock): Node
     'host-paths': async ({ paths }) => {
       if (!(await seesEngineFiles())) return { found: paths.map(() => UNKNOWN_PATH_STATE) };
       const results = await contentInspector.inspect(paths);
+      for (const path of results.keys())
+        if (await hasPlantedLink(path, listSharedFolders())) results.set(path, { content: 'special', realPath: path });
       const mounts = await readOwnMounts(); // afterwards: an automounter mounts on first access
       return {
         found: paths.map((path) => {
@@ -45,6 +52,14 @@ export function createHostPathHandlers(engine: EngineReader, clock: Clock): Node
       return { withSockets: listWithContent('special'), without: listWithContent('files') };
     },
   };
+}
+
+/** The role `deploy` must not learn what is behind a link that it has put into a shared folder. */
+async function hasPlantedLink(path: string, sharedFolders: readonly string[]): Promise<boolean> {
+  if (!isBelowAny(path, sharedFolders)) return false;
+  const [result] = await Promise.allSettled([followLinks(path)]);
+  const links = result.status === 'fulfilled' ? result.value?.links : undefined;
+  return links?.some((link) => isBelowAny(link, sharedFolders)) ?? true;
 }
 
 /** Returns a function that says whether this process sees the same files as the engine. It remembers a yes. */

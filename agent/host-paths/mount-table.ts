@@ -9,6 +9,7 @@ export interface MountEntry {
   root: string;
   point: string;
   type: string;
+  isReadOnly: boolean;
 }
 
 /**
@@ -26,7 +27,9 @@ export function parseMountInfo(mountinfo: string): MountEntry[] {
   return mountinfo.split('\n').flatMap((line) => {
     const [, , , root, point, ...rest] = line.split(' ');
     const type = rest[rest.indexOf('-') + 1];
-    return root && point && type ? [{ root: unescapeField(root), point: unescapeField(point), type }] : [];
+    if (!root || !point || !type) return [];
+    const isReadOnly = rest[0]?.split(',').includes('ro') === true;
+    return { root: unescapeField(root), point: unescapeField(point), type, isReadOnly };
   });
 }
 

@@ -108,7 +108,8 @@ export class NodeTunnels {
     this.#options = options;
     this.#engine = new EngineProxy(options.engine, options.clock, createDirectConnector(options.engine, options.guard));
     const { isTaskContainer, findLogRedaction, clock, log } = options;
-    this.#volumes = new VolumeArchiveService(this.#engine.client, options);
+    const listSharedFolders = (): readonly string[] => options.host.sharedFolders?.folders ?? [];
+    this.#volumes = new VolumeArchiveService(this.#engine.client, { ...options, listSharedFolders });
     const { volumeGuard } = this.#volumes;
     this.driverOptions = new VolumeDriverReconciler(volumeGuard.engine, options.random);
     this.keptVolumes = new VolumeRetainer({ engine: volumeGuard.engine, disk: readDiskSpace, clock, log });
@@ -181,7 +182,7 @@ export class NodeTunnels {
       ...createImageHandlers(this.#engine.client, options.host.puller),
       ...createLayerHandlers(this.#engine.client, builtImages),
       ...new FolderBackupService(this.#staging, volumeGuard.engine, clock).calls,
-      ...createHostPathHandlers(this.#engine.client, clock),
+      ...createHostPathHandlers(this.#engine.client, clock, listSharedFolders),
       ...this.#backups.calls,
       ...this.freezes.calls,
       ...holder.calls,

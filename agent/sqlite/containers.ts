@@ -8,6 +8,7 @@ import type { EngineClient } from '../../engine/client.js';
 import { findContainerTask } from '../../engine/log-files.js';
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { isWithin } from '../../model/host-paths/binds.js';
+import { toHostPath } from '../shared-folders/pins.js';
 
 export type LogEngine = Pick<EngineClient, 'find' | 'get' | 'open' | 'stream'>;
 
@@ -38,6 +39,8 @@ export interface FileMountUse {
   endedAt: Millis | undefined;
   /** A path on the host. With `subpath`, that of a volume. */
   source: string;
+  /** Whether a container may have put a link into `source` since it was mounted. */
+  isPinned: boolean;
   subpath: string;
   target: string;
 }
@@ -56,10 +59,13 @@ export async function listFileMounts(engine: LogEngine, id: string): Promise<Fil
     endedAt: hasTaskEnded ? parseTime(State.FinishedAt) : undefined,
   };
   const lasting = mounts.filter(({ Type, Name }) => Type === 'bind' || requested.some(({ Source }) => Source === Name));
-  return mounts.flatMap(({ Type, Source: source, Destination: target, RW }) => {
+  return mounts.flatMap(({ Type, Source, Destination: target, RW }) => {
+    const source = toHostPath(Source);
     const subpath = requested.find(({ Target }) => Target === target)?.VolumeOptions?.Subpath ?? '';
     const keepsLog = lasting.some(({ Destination }) => isWithin(`${target}-wal`, Destination));
-    return RW && !keepsLog && (Type === 'bind' || subpath !== '') ? { ...container, source, subpath, target } : [];
+    return RW && !keepsLog && (Type === 'bind' || subpath !== '')
+      ? { ...container, source, isPinned: source !== Source, subpath, target }
+      : [];
   });
 }
 
@@ -68,7 +74,7 @@ export async function listSameFileMounts(engine: LogEngine, own: FileMountUse): 
   const listed = await engine.get<Pick<InspectedContainer, 'Id' | 'Mounts'>[]>('/containers/json', { all: true });
   // The list has no source for some volumes.
   const mayHaveFile = ({ Source, Name }: InspectedMount): boolean =>
-    Source === own.source || (Name !== undefined && own.source.includes(`/${Name}/`));
+    toHostPath(Source) === own.source || (Name !== undefined && own.source.includes(`/${Name}/`));
   const mounts = await Promise.all(
     listed.filter(({ Mounts }) => Mounts?.some(mayHaveFile)).map(({ Id }) => listFileMounts(engine, Id)),
   );

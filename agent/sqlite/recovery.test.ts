@@ -29,6 +29,7 @@ interface MockContainer {
   /** The sources of its other mounts are gone. */
   isUnmountable?: boolean;
   isReadOnly?: boolean;
+  isPinned?: boolean;
 }
 
 class MockHost {
@@ -88,12 +89,12 @@ class MockHost {
     return (fs.existsSync(folder) ? fs.readdirSync(folder) : []).map((name) => name.replace(/^\d+\./, ''));
   }
 
-  #describe(Id: string, { status, endedAt, isReadOnly }: MockContainer): object {
+  #describe(Id: string, { status, endedAt, isReadOnly, isPinned }: MockContainer): object {
     const FinishedAt = new Date(endedAt * 1000).toISOString();
     const Subpath = this.#subpath;
     const mount = Subpath
       ? { Type: 'volume', Name: 'volume', Source: join(this.root, 'volume') }
-      : { Type: 'bind', Source: this.file };
+      : { Type: 'bind', Source: (isPinned ? `/run/swarm-mounts/${'a'.repeat(25)}/0` : '') + this.file };
     return {
       Id,
       Name: `/app.1.${Id}`,
@@ -139,6 +140,18 @@ for (const [name, [statements, rows]] of Object.entries(CRASHES))
     await host.recover('a');
     assert.equal(host.countRows(), rows);
   });
+
+test('sqlite: a file in a shared folder gets its log, but not the target of a link that has replaced it', async (t) => {
+  const host = await MockHost.open(t);
+  host.run('a', [WAL, insert(3)], { isPinned: true });
+  await host.recover('a');
+  assert.equal(host.countRows(), 3);
+  host.run('b', [WAL, insert(4)], { isPinned: true });
+  fs.renameSync(host.file, join(host.root, 'outside'));
+  fs.symlinkSync(join(host.root, 'outside'), host.file);
+  await host.recover('b');
+  assert.equal(host.countRows(), 3);
+});
 
 test('sqlite: the journal of a finished transaction, and a commit that a power cut has torn, change nothing', async (t) => {
   const host = await MockHost.open(t);

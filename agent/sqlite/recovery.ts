@@ -14,6 +14,7 @@ import { createFilesystemCheck } from '../host-paths/calls.js';
 import { isOnSharedMount, parseMountInfo } from '../host-paths/mount-table.js';
 import { LINK_PROBE, PathInspector } from '../host-paths/path-inspector.js';
 import { SafeTree } from '../project/safe-tree.js';
+import { isBelowAny } from '../shared-folders/links.js';
 import { ignoreVanished } from '../volumes/tree.js';
 import {
   copyFilesBeside,
@@ -40,6 +41,8 @@ interface SqliteRecoveryOptions {
   engine: LogEngine;
   /** Whether a path means the same to this process as to the engine. */
   seesEngineFiles: () => Promise<boolean>;
+  /** Returns the host paths that are shared writable with a stack. Default: none. */
+  listSharedFolders?: (() => readonly string[]) | undefined;
   /** For the progress of each ended container, and the logs that are set aside. */
   folder: string;
   clock: Clock;
@@ -50,10 +53,18 @@ interface SqliteRecoveryOptions {
 export function createSqliteRecovery(
   { client: engine }: Engine,
   { stateDir, clock, log }: { stateDir: string; clock: Clock; log: Log },
+  listSharedFolders?: () => readonly string[],
 ): SqliteRecovery | undefined {
   if (!engine) return undefined;
   const seesEngineFiles = createFilesystemCheck(engine);
-  return new SqliteRecovery({ engine, seesEngineFiles, folder: join(stateDir, 'sqlite-logs'), clock, log });
+  return new SqliteRecovery({
+    engine,
+    seesEngineFiles,
+    listSharedFolders,
+    folder: join(stateDir, 'sqlite-logs'),
+    clock,
+    log,
+  });
 }
 
 type EndedUse = FileMountUse & { endedAt: Millis };
@@ -100,13 +111,15 @@ export class SqliteRecovery {
   }
 
   /** Returns undefined for anything but a database. An encrypted one is known only by its name. */
-  async #openDatabase({ source, subpath, target }: FileMountUse): Promise<FileHandle | undefined> {
+  async #openDatabase({ source, isPinned, subpath, target }: FileMountUse): Promise<FileHandle | undefined> {
     if (subpath === '' && !(await this.#options.seesEngineFiles())) return undefined;
     const path = join(source, subpath);
     const found = (await this.#paths.inspect([path])).get(path);
     if (found?.content !== 'file') return undefined;
-    // A task may have put a link into its volume.
-    const [root, name] = subpath === '' ? ['/', found.realPath.slice(1)] : [source, posix.normalize(subpath)];
+    // A task may have put a link into its volume, or into a shared folder.
+    const hostPath =
+      isPinned || isBelowAny(source, this.#options.listSharedFolders?.() ?? []) ? source : found.realPath;
+    const [root, name] = subpath === '' ? ['/', hostPath.slice(1)] : [source, posix.normalize(subpath)];
     return SafeTree.with(root, async (tree) => {
       await using file = await tree.openFile(name);
       if (!file) return undefined;

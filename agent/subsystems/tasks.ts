@@ -8,6 +8,7 @@ import type { ImageGarbageCollector } from '../disk/image-gc.js';
 import type { LogKeeper } from '../kept-logs/kept-logs.js';
 import type { NodeNetworkController } from '../network/network-controller.js';
 import type { AgentOptions } from '../options.js';
+import type { SharedFolderGuard } from '../shared-folders/guard.js';
 import { createSqliteRecovery } from '../sqlite/recovery.js';
 import { AgentState } from '../state.js';
 import { TaskPreparer } from '../task/prepare.js';
@@ -26,6 +27,7 @@ interface TaskDependencies {
   data: DataSubsystem;
   images: ImageGarbageCollector;
   files: TaskFileStore;
+  sharedFolders: SharedFolderGuard | undefined;
   logKeeper: LogKeeper | undefined;
   tunnels: AgentTunnels | undefined;
 }
@@ -38,13 +40,15 @@ interface SavedTasks {
 /** Reads the tasks that the previous agent has left, and removes the files of all that have ended. */
 export async function loadSavedTasks(
   { stateDir, nodeId, clock, log, databases }: AgentOptions,
-  { files, tunnels }: Pick<TaskDependencies, 'files' | 'tunnels'>,
+  { files, sharedFolders, tunnels }: Pick<TaskDependencies, 'files' | 'sharedFolders' | 'tunnels'>,
 ): Promise<SavedTasks> {
   const saved = await AgentState.open({ stateDir, nodeId, clock, log, databases });
   const liveIds = new Set(saved.tasks.flatMap((task) => (isTerminal(task.status.state) ? [] : [task.id])));
+  await sharedFolders?.load();
   await runBestEffort(log, 'cannot remove the files of tasks that have ended', async () => {
     await files.sweep(liveIds);
     await tunnels?.projectMounts?.sweep(liveIds);
+    await sharedFolders?.pins.sweep(liveIds);
   });
   return saved;
 }
@@ -85,7 +89,7 @@ function createWorker(options: AgentOptions, deps: TaskDependencies, { state, ta
       journal: deps.data.journal,
       listUnresponsivePaths: (paths) => deps.data.listUnresponsivePaths(paths),
       keptVolumes: deps.tunnels?.keptVolumes,
-      sqlite: createSqliteRecovery(engine, options),
+      sqlite: createSqliteRecovery(engine, options, () => deps.sharedFolders?.folders ?? []),
       countCores: () => deps.engine.info.cpus,
       onStatus: (taskId, status, delay) => reporter.report(taskId, status, delay),
       onWaiting: (taskId) => reporter.expedite(taskId),
@@ -116,6 +120,7 @@ function createPreparer(
     volumes: tunnels?.volumeWork,
     driverOptions: () => tunnels?.driverOptions,
     folder: files,
+    sharedFolders: deps.sharedFolders,
     projectMounts: tunnels?.projectMounts,
     chownClone: tunnels?.chownClone,
   });

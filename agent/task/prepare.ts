@@ -22,6 +22,7 @@ import { buildContainerConfig } from '../engine/container-config.js';
 import type { ContainerDetails, ContainerConfig, EngineInfo } from '../engine/engine.js';
 import { listTaskAddresses } from '../network/task-networking.js';
 import type { TaskProjectMounts } from '../project/project-mounts.js';
+import { limitHostAccess, type SharedFolderGuard } from '../shared-folders/guard.js';
 import type { ChownClone } from '../volumes/clone-owner.js';
 import type { TaskMountResolver } from '../volumes/driver-options.js';
 import type { VolumeGuard } from '../volumes/volume-guard.js';
@@ -55,6 +56,8 @@ export interface TaskPreparerOptions {
   driverOptions: () => TaskMountResolver | undefined;
   projectMounts: TaskProjectMounts | undefined;
   chownClone: ChownClone | undefined;
+  /** Undefined for an engine whose containers have no files. */
+  sharedFolders: SharedFolderGuard | undefined;
   /**
    * Throws if the task must not start on the directories that hold its data: they are in use, or their data is
    * outdated.
@@ -84,6 +87,7 @@ export interface NetworkOwner {
 export const mayHaveFiles = ({ spec, networks }: Task): boolean =>
   needsTaskFiles(spec.container_spec) ||
   spec.container_spec.project_mounts.length > 0 ||
+  spec.container_spec.mounts.some(({ type }) => type === 'bind') ||
   networks.length > 0 ||
   spec.network_owner !== '';
 
@@ -99,16 +103,16 @@ export class TaskPreparer {
   /**
    * Writes the task's files, waits for its networks, and returns its container's configuration. Throws if the task
    * cannot run here: NOT_ALLOWED, UNCONFINED, ENGINE_TOO_OLD, INVALID_TEMPLATE, INVALID_FIELD, INVALID_SPEC,
-   * DEPENDENCY_MISSING, SECRETS_UNAVAILABLE, NETWORK_UNUSABLE, VOLUME_DIFFERS, VOLUME_MISSING. Throws if it cannot run
-   * yet: NETWORK_MISSING, NETWORK_NOT_READY, and VOLUME_AWAITED or VOLUME_UNFILLED (data has yet to be copied into a
-   * volume).
+   * DEPENDENCY_MISSING, SECRETS_UNAVAILABLE, NETWORK_UNUSABLE, VOLUME_DIFFERS, VOLUME_MISSING, SHARED_PATH_UNUSABLE.
+   * Throws if it cannot run yet: NETWORK_MISSING, NETWORK_NOT_READY, and VOLUME_AWAITED or VOLUME_UNFILLED (data has
+   * yet to be copied into a volume).
    */
   async buildConfig(task: Task, owner?: NetworkOwner): Promise<ContainerConfig> {
     const { nodeId, allowed, info, dockerApi } = this.#options;
     const { apiVersion, version: engineVersion, selinux, cpus } = info();
     admitTask(task.spec.container_spec, { allowed, apiVersion, engineVersion });
-    const container_spec = this.#expandSpec(task);
     await this.#checkConfined(task); // the engine writes to an empty volume as soon as it creates the container
+    const container_spec = await this.#secureHostPaths(task);
     const specWithVariables = withVariableValues(
       container_spec,
       resolveVariableValues(container_spec, this.#options.store),
@@ -175,6 +179,7 @@ export class TaskPreparer {
     await this.#checkConfined(task); // again, now that the container keeps its volumes from being replaced
     await this.#checkVolumes(task, expanded);
     await this.#options.checkDirectories(task);
+    await this.#secureHostPaths(task); // a reboot has lost the pins, or a restore has replaced what they hold
     await this.markVolumes(task); // the agent may have stopped right after it created the container
     for (const mount of expanded.mounts) await this.#options.driverOptions()?.beforeStart(mount, task.id);
     const resolvConf = await this.#buildResolvConf(task, expanded, owner);
@@ -255,6 +260,8 @@ export class TaskPreparer {
   async release(task: Task): Promise<void> {
     await this.#options.folder.release(task.id);
     await this.#findProjectMounts(task)?.release(task);
+    if (task.spec.container_spec.mounts.some(({ type }) => type === 'bind'))
+      await this.#options.sharedFolders?.pins.release(task.id);
   }
 
   #findProjectMounts({ spec }: Task): TaskProjectMounts | undefined {
@@ -266,6 +273,12 @@ export class TaskPreparer {
    */
   async #checkConfined(task: Task): Promise<void> {
     if (task.confinement) checkConfined(task, await this.inspectVolumes(task));
+  }
+  /** Returns the expanded specification, with the sources that the engine may mount. */
+  async #secureHostPaths(task: Task): Promise<ContainerSpec> {
+    const { sharedFolders, info } = this.#options;
+    const spec = task.confinement ? limitHostAccess(this.#expandSpec(task)) : this.#expandSpec(task);
+    return (await sharedFolders?.secure(task, spec, info().rootDir)) ?? spec;
   }
   async #checkVolumes(task: Task, spec: ContainerSpec): Promise<void> {
     const { expected_volumes, volume_marks } = task;

@@ -45,6 +45,7 @@ export const NO_VOLUMES = {
   driverOptions: () => undefined,
   projectMounts: undefined,
   chownClone: undefined,
+  sharedFolders: undefined,
   checkDirectories: () => Promise.resolve(),
 };
 

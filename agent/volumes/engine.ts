@@ -35,6 +35,8 @@ export interface VolumeUserContainer extends ListedContainer {
  */
 export class VolumeEngine {
   readonly client: VolumeClient;
+  /** Returns the paths of the engine's host that are shared writable with a stack. */
+  readonly listSharedFolders: () => readonly string[];
   readonly #closing = new AbortController();
   /**
    * Options for a request without a timeout. Reading, filling or removing a volume may take any amount of time. Also,
@@ -42,8 +44,9 @@ export class VolumeEngine {
    */
   readonly #noTimeout = { signal: this.#closing.signal };
 
-  constructor(client: VolumeClient) {
+  constructor(client: VolumeClient, listSharedFolders: () => readonly string[] = () => []) {
     this.client = client;
+    this.listSharedFolders = listSharedFolders;
     setMaxListeners(0, this.#closing.signal); // one listener for each running request
   }
   /** Aborts the running requests. From now on, the engine counts as unreachable. */

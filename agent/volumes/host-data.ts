@@ -15,6 +15,7 @@ import { isAnonymousName } from '../../model/volume/anonymous.js';
 import { mayHaveData } from '../../model/host-paths/binds.js';
 import type { HostData } from '../../model/warnings/leave.js';
 import { makeMount } from '../../proto/blank.js';
+import { toHostPath } from '../shared-folders/pins.js';
 import { readMark } from './marks.js';
 
 interface ListedTaskContainer {
@@ -66,7 +67,7 @@ export async function findHostData(client: Pick<EngineClient, 'get'>, nodeId: st
   );
   const folders = listMounts(replicatedContainers).flatMap(({ Type, RW, Source, Name }) => {
     const volume = listed.Volumes?.find((each) => each.Name === Name);
-    const folder = Type === 'bind' ? Source : volume && findBoundFolder(volume);
+    const folder = Type === 'bind' ? toHostPath(Source) : volume && findBoundFolder(volume);
     return RW && folder !== undefined && mayHaveData(folder) ? folder : [];
   });
   const builtImages = await client.get<unknown[]>('/images/json', toFilterQuery('label', BUILT_LABEL));

@@ -25,6 +25,8 @@ import { applyPass } from './receiver.js';
 import { packPass } from './sender.js';
 import type { StagingVolumeManager } from './staging.js';
 import { walkTree, rethrowFileError, throttlePass, type TreeEntry } from './tree.js';
+import { resolveTrustedLinks } from '../host-folders/resolve.js';
+import { toHostPath } from '../shared-folders/pins.js';
 
 /**
  * The path to copy, without symbolic links. `file` is the only entry of the folder `top` to copy, or "" for all
@@ -78,7 +80,7 @@ export class HostFolderCopier {
   }
 
   async #measure(path: string, signal: AbortSignal): Promise<NodeCallResult<'folder-measure'>> {
-    const original = await resolveSource(path);
+    const original = await resolveSource(this.#engine, path);
     const { bytes } = await diffVolumeManifests(
       undefined,
       await buildVolumeManifest(throttleBulk(walkSource(original, signal)), Infinity),
@@ -102,7 +104,7 @@ export class HostFolderCopier {
     const targetFolder = (await findVolumeFolder(this.#engine.client, target, undefined))?.path;
     if (targetFolder === undefined)
       throw createRefusal('that needs GNU tar, and an engine on the same host that is not rootless');
-    const original = await resolveSource(path);
+    const original = await resolveSource(this.#engine, path);
     if ((original.file === '') !== (file === '')) throw createRefusal('it has been replaced since the plan');
     await this.#checkWriters(path, isLastPass);
     /**
@@ -151,7 +153,8 @@ export class HostFolderCopier {
     const pathSpellings = [path, await realpath(path)];
     const writesToPath = ({ Mounts: mounts }: ContainerWithMounts): boolean =>
       (mounts ?? []).some(
-        ({ Type, RW, Source }) => Type === 'bind' && RW && pathSpellings.some((name) => isWithin(Source, name)),
+        ({ Type, RW, Source }) =>
+          Type === 'bind' && RW && pathSpellings.some((name) => isWithin(toHostPath(Source), name)),
       );
     const writers = (await this.#engine.listContainers({})).filter(
       (container) => writesToPath(container) && (isLastPass || !isTaskContainer(container)),
@@ -161,8 +164,8 @@ export class HostFolderCopier {
   }
 }
 
-async function resolveSource(path: string): Promise<CopySource> {
-  const real = await realpath(path);
+async function resolveSource(engine: VolumeEngine, path: string): Promise<CopySource> {
+  const { realPath: real } = await resolveTrustedLinks(engine, path);
   return (await lstat(real)).isDirectory() ? { top: real, file: '' } : { top: dirname(real), file: basename(real) };
 }
 

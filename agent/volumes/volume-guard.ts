@@ -60,6 +60,14 @@ export interface CopyTarget {
  */
 export type AfterFillAction = 'remove' | 'keep' | 'replace';
 
+export interface VolumeGuardOptions {
+  clock: Clock;
+  random: Random;
+  log: Log;
+  /** As in `VolumeEngine`. Default: none. */
+  listSharedFolders?: () => readonly string[];
+}
+
 export class VolumeGuard {
   readonly engine: VolumeEngine;
   /** Resolves when the last attempt to finish or remove the leftovers of earlier copies has ended. */
@@ -75,8 +83,8 @@ export class VolumeGuard {
   readonly #partialVolumes = new Set<string>();
   readonly #markMutex = new Mutex();
 
-  constructor(client: VolumeClient, { clock, random, log }: { clock: Clock; random: Random; log: Log }) {
-    this.engine = new VolumeEngine(client);
+  constructor(client: VolumeClient, { clock, random, log, listSharedFolders }: VolumeGuardOptions) {
+    this.engine = new VolumeEngine(client, listSharedFolders);
     this.#unfilled = new UnfilledVolumeTracker(this.engine);
     this.#clock = clock;
     this.#random = random;

@@ -13,7 +13,6 @@ import { createNoSpaceError, withDiskReserve, type DiskShortage } from '../../li
 import { readDiskSpace } from '../../lib/disk.js';
 import { swarmError } from '../../lib/errors.js';
 import { generateId } from '../../lib/id.js';
-import type { Log } from '../../lib/log.js';
 import { pipeBuffered } from '../../lib/buffered-pipe.js';
 import type { Random } from '../../lib/random.js';
 import {
@@ -35,7 +34,7 @@ import {
 } from '../../engine/archives/volume-folder.js';
 import { checkNewVolumeName } from '../../engine/archives/volume-name.js';
 import { openArchive } from '../../engine/archives/volume-root.js';
-import { VolumeGuard, type AfterFillAction, type CopyTarget } from './volume-guard.js';
+import { VolumeGuard, type AfterFillAction, type CopyTarget, type VolumeGuardOptions } from './volume-guard.js';
 import { SERVICE_NAME_LABEL } from '../../engine/labels.js';
 import type { VolumeCopyResult } from '../../model/volume-copy.js';
 
@@ -61,8 +60,9 @@ export class VolumeArchiveService {
   /** Names of volumes that are receiving new data. */
   readonly #receiving = new Set<string>();
 
-  constructor(client: VolumeClient, { clock, random, log }: { clock: Clock; random: Random; log: Log }) {
-    this.volumeGuard = new VolumeGuard(client, { clock, random, log });
+  constructor(client: VolumeClient, options: VolumeGuardOptions) {
+    const { clock, random } = options;
+    this.volumeGuard = new VolumeGuard(client, options);
     this.#engine = this.volumeGuard.engine;
     this.#clock = clock;
     this.#random = random;

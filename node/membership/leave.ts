@@ -4,6 +4,7 @@ import { findHolderFolder } from '../../agent/holder/folder.js';
 import { listRepositoryIds } from '../../agent/holder/repositories.js';
 import { removeProxy, removeProxyFolder } from '../../agent/ingress/host.js';
 import { removeAllContainers, removeAllNetworks } from '../../agent/remove-all.js';
+import { getPinsFolder, PinStore } from '../../agent/shared-folders/pins.js';
 import { createSqliteRecovery } from '../../agent/sqlite/recovery.js';
 import { findHostData } from '../../agent/volumes/host-data.js';
 import { EngineClient } from '../../engine/client.js';
@@ -115,6 +116,7 @@ async function leaveWithUnreadableState(
     if (hasOthers) leftovers.countedOn = { nodeId, why: isLocked ? 'it was locked' : 'its files are damaged' };
   }
   await new TaskFolder({ path: tasksDir }).remove();
+  await new PinStore(getPinsFolder(tasksDir)).sweep(new Set());
   await clearNodeState(stateDir);
   warnings.push(...(await listBackupWarnings(dependencies, isLastManager)));
   return { notice: describeLeftovers(leftovers), warnings };
