@@ -97,6 +97,13 @@ export interface RemovedStackSummary {
 type StackRef = { stack: string };
 
 /** The calls with which the browser requests this data from the server, each with its request and response type. */
+export interface StackShareSummary {
+  kind: string;
+  name: string;
+  /** Of a path: "writable" or "read-only". Otherwise "". */
+  access: string;
+}
+
 export interface StackCalls {
   /** The last revision of each stack that has one. */
   'stacks.last': CallSignature<EmptyRequest, (StackRef & StackRevisionSummary)[]>;
@@ -104,6 +111,7 @@ export interface StackCalls {
   /** The services in tiers: each service depends only on services of earlier tiers. */
   'stack.tiers': CallSignature<StackRef, StackMemberSummary[][]>;
   'stack.variables': CallSignature<StackRef, VariableUsage[]>;
+  'stack.shares': CallSignature<StackRef, StackShareSummary[]>;
   'stack.secrets': CallSignature<StackRef, StackSecretSummary[]>;
   /** The newest first. */
   'stack.revisions': CallSignature<StackRef, { revisions: StackRevisionSummary[] }>;

@@ -45,6 +45,7 @@ const ROLES: Readonly<Record<string, Role>> = {
   'stack.revisions': 'view',
   'stack.variables': 'view',
   'stack.secrets': 'view',
+  'stack.shares': 'view',
   'stack.tiers': 'view',
   'stacks.last': 'view',
   'stacks.removed': 'view',

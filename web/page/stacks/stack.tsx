@@ -28,6 +28,7 @@ import { FOLLOW_RULES, toFollowAction } from './follow-status.js';
 import { DeployProgress } from './progress.js';
 import { StackRevisionsCard } from './revisions.js';
 import { StackSecretsCard } from './secrets.js';
+import { StackSharesCard } from './shares.js';
 import { StackSitesCard } from './sites.js';
 import { getStackStatus, formatTaskCount, listStackProblemGroups } from './stack-status.js';
 import { ServiceTiersCard } from './tiers.js';
@@ -98,6 +99,7 @@ export function StackView({ name }: { name: string }) {
       <UsageCard kind="stack" name={name} />
       <StackVariablesCard stack={name} />
       <StackSecretsCard stack={name} />
+      <StackSharesCard stack={name} />
       {hasBackups && <StackBackups key={name} stack={name} status={backups} />}
       <div class="columns">
         <StackRevisionsCard stack={name} history={history} />

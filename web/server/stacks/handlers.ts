@@ -7,6 +7,7 @@ import * as v from 'valibot';
 import { nextTurn } from '../../../lib/clock.js';
 import { HIDDEN } from '../../../lib/hidden.js';
 import { maskDifferences } from '../../../model/access/passwords.js';
+import { describeShare, getStoredShares } from '../../../model/access/shares.js';
 import { isEngineNetwork, listClusterNetworks } from '../../../model/network/needs.js';
 import { groupIntoTiers } from '../../../model/stack/dependency-order.js';
 import { computeVariableUsage } from '../../../model/variables/usage.js';
@@ -72,6 +73,13 @@ export const stackHandlers: CallHandlerMap<StackCalls> = {
     minMs: 2_000,
     maxMs: 10_000,
   }),
+  'stack.shares': defineLiveQuery(
+    'view',
+    v.object({ stack: nameSchema }),
+    async ({ stack }, { cluster, call }) =>
+      getStoredShares(await cluster.getCluster({}, call), stack).map(describeShare),
+    { minMs: 2_000, maxMs: 10_000 },
+  ),
   'stack.revisions': defineLiveQuery(
     'view',
     v.object({ stack: nameSchema }),
