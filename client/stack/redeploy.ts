@@ -1,7 +1,7 @@
 /**
  * Prepares a deploy of stack files that the managers have stored, without the checkout that they came from. All that
  * only the checkout had stays as it is deployed: the built images, the contents of secrets, and the project files that
- * the user has not edited.
+ * the user has neither edited nor uploaded.
  */
 import { swarmError } from '../../lib/errors.js';
 import { formatShortList } from '../../lib/short-list.js';
@@ -14,6 +14,7 @@ import type { Config, Secret, ServiceSpec } from '../../proto/types.js';
 import { findDeployedImage, withBuiltImages, type NamedBuild, type ServiceBuild } from '../../stackfiles/builds.js';
 import { getBaseName, getObjectVersion } from '../../stackfiles/plan/objects.js';
 import { listDeployedMounts } from '../../stackfiles/project-files/layout.js';
+import type { ProjectReader } from '../../stackfiles/project-files/reader.js';
 import { fetchDeployedStack, resolveProjectFiles } from '../../stackfiles/project-files/resolve.js';
 import type { Project } from '../../stackfiles/project.js';
 import type { StackObject, StackSpecs } from '../../stackfiles/stack-specs.js';
@@ -28,19 +29,32 @@ export interface RedeployInput {
   /** As in the deploy that has stored the files. */
   isRemote: boolean;
   changes: readonly FileChange[];
+  uploaded: UploadedMounts;
+}
+
+export interface UploadedMounts {
+  reader: ProjectReader;
+  /** Whether the upload has the whole content of a mounted path. If so, what it lacks is missing. */
+  covers(path: string): boolean;
 }
 
 /** Throws CHECKOUT_NEEDED, and the errors of `resolveProjectFiles`. */
 export async function prepareRedeploy(
   context: DeployContext & Parameters<typeof resolveProjectFiles>[0],
-  { stack, project, builds, isRemote, changes }: RedeployInput,
+  { stack, project, builds, isRemote, changes, uploaded }: RedeployInput,
 ): Promise<Pick<DeployRequest, 'wanted' | 'files' | 'warnings' | 'resolveImage'>> {
   const [{ services, secrets, configs }, deployedStack] = await Promise.all([
     fetchClusterObjects(context),
     fetchDeployedStack(context, stack),
   ]);
-  const mounts = selectUploadedMounts(listDeployedMounts(deployedStack));
-  const { reader, warnings } = await createEditedMountsReader(context, stack, mounts, changes);
+  const mounts = selectUploadedMounts(listDeployedMounts(deployedStack)).filter(({ path }) => !uploaded.covers(path));
+  const { reader: edited, warnings } = await createEditedMountsReader(context, stack, mounts, changes);
+  const choose = (path: string): ProjectReader => (uploaded.covers(path) ? uploaded.reader : edited);
+  const reader: ProjectReader = {
+    exists: (path) => edited.exists(path),
+    isFile: (path) => choose(path).isFile(path),
+    list: (path, options) => choose(path).list(path, options),
+  };
   const files = await resolveProjectFiles(context, { stack, project, isRemote, reader });
   const deployed = services.map(({ spec }) => spec).filter(({ labels }) => labels[STACK_LABEL] === stack);
   const specs = files.convert(withBuiltImages(project, listBuiltImages(stack, builds, deployed), stack));
@@ -52,7 +66,7 @@ export async function prepareRedeploy(
       update_config?.order === 'start_first' ? name : [],
     ),
   };
-  warnings.push(...checkProjectMounts(stack, wanted, deployed));
+  warnings.push(...checkProjectMounts(stack, wanted, deployed, uploaded));
   return { wanted, files, warnings, resolveImage: 'differing' };
 }
 
@@ -93,11 +107,16 @@ function withDeployedContent(
 }
 
 /** Returns a warning about new paths, which have no files. Throws if a deployed path would lose its files. */
-function checkProjectMounts(stack: string, wanted: StackSpecs, deployed: readonly ServiceSpec[]): Warning[] {
+function checkProjectMounts(
+  stack: string,
+  wanted: StackSpecs,
+  deployed: readonly ServiceSpec[],
+  uploaded: UploadedMounts,
+): Warning[] {
   const before = listDeployedMounts({ specs: deployed });
   const newPaths = listDeployedMounts({ specs: wanted.services.map(makeServiceSpec) })
     .filter(({ path, volume }) => !before.some((mount) => mount.path === path && mount.volume === volume))
-    .map(({ path }) => path);
+    .flatMap(({ path }) => (uploaded.covers(path) ? [] : path));
   const emptied = before.find(({ path, digest }) => digest !== '' && newPaths.includes(path));
   if (emptied)
     throw swarmError('CHECKOUT_NEEDED', {
@@ -109,7 +128,7 @@ function checkProjectMounts(stack: string, wanted: StackSpecs, deployed: readonl
   return [
     createWarning(
       'edit_adds_empty_folder',
-      `tasks get an empty folder for ${paths}. Only "swarm stack deploy" sends project files`,
+      `tasks get an empty folder for ${paths}. To fill it, add files, or drop the project's folder`,
     ),
   ];
 }

@@ -5,6 +5,7 @@ import { formatShortList } from '../../lib/short-list.js';
 import { parseManifest } from '../../model/project/manifest.js';
 import { findInnerPath, selectUploadedMounts } from '../../model/project/mounted-files.js';
 import { findDeploySources } from '../../model/revision/sources.js';
+import { beganInWebUi } from '../../model/stack/definition.js';
 import { listLostEdits, toStackContent } from '../../model/stack/edit.js';
 import type { MountedFile } from '../../proto/gen/swarm/v1/MountedFile.js';
 import type { StackFiles } from '../../proto/gen/swarm/v1/StackFiles.js';
@@ -36,7 +37,8 @@ export async function describeReplacedEdit(
   if (!last?.is_from_web_ui) return undefined;
   const stored = await fetchStoredFiles(context, stack);
   const lost = stored && listReplacedParts(stored, planned);
-  if (lost?.length === 0 || (onlyIfRecorded && !stored?.edit)) return undefined;
+  const hasCheckout = stored?.edit && !beganInWebUi(stored.definition.files);
+  if (lost?.length === 0 || (onlyIfRecorded && !hasCheckout)) return undefined;
   const origin = history.find(({ sources }) => sources?.is_from_web_ui && sources.definition_id === last.definition_id);
   const author = stored?.edit?.author ?? origin?.author;
   const details = origin ? ` (revision ${origin.number}${author ? `, by ${author}` : ''})` : '';
@@ -52,6 +54,8 @@ function listReplacedParts(
   { definition: { files }, mountedFiles, content, edit }: StoredStackFiles,
   planned: PlannedFiles,
 ): string[] | undefined {
+  // The record of such files starts at the first upload, which no checkout may have.
+  if (beganInWebUi(files)) return undefined;
   if (!edit || !planned.stackFiles || edit.originals.some(({ path }) => !content.files.has(path))) return undefined;
   const editedMounts = mountedFiles.filter(({ path }) => edit.originals.some((original) => original.path === path));
   const keptMounts = editedMounts.filter((file) => keepsMountedFile(planned, file));

@@ -11,7 +11,10 @@ export const webUiLimits = {
   page_message_bytes_max: 8 * 1024 * 1024,
   /** The files of one deploy together. In base64, they must fit into one message. */
   page_upload_bytes_max: 4 * 1024 * 1024,
+  /** Its Compose files, with the files that they read. */
   page_upload_files_max: 200,
+  /** All its files and folders, with those that only tasks mount. */
+  page_upload_entries_max: 2_000,
   /** Characters in the path of one uploaded file. */
   page_path_max: 1_024,
   /** The time and memory limits of the process that parses the uploaded files. */
@@ -24,7 +27,7 @@ export const webUiLimits = {
    */
   page_stack_objects_max: 200,
   page_stack_bytes_max: 1024 * 1024,
-  /** Paths of the project that an edited stack mounts. The server compares each with all others. */
+  /** Paths of the project that a stack mounts. The server compares each with all others. */
   page_stack_paths_max: 100,
   /** Replicas of an uploaded stack. The scheduler places each replica for the plan. */
   page_stack_replicas_max: 5_000,

@@ -31,6 +31,12 @@ export function findInnerPath(mount: UploadedMount, all: readonly UploadedMount[
   return isCovered ? undefined : locate(mount);
 }
 
+/** For a new file from a browser, which does not tell permissions. Scripts and Linux programs become executable. */
+export const guessFileMode = (data: Buffer): number =>
+  ['#!', '\x7fELF'].some((start) => data.toString('latin1', 0, start.length) === start) ? 0o755 : 0o644;
+
+export const hasPrivateKey = (data: Buffer): boolean => /-----BEGIN [A-Z ]*PRIVATE KEY/.test(data.toString());
+
 /** Env files are left out, since they may have the values of sealed variables. */
-export const isSmallTextFile = (path: string, { size, isBinary }: FileEntry): boolean =>
+export const isSmallTextFile = (path: string, { size, isBinary }: Pick<FileEntry, 'size' | 'isBinary'>): boolean =>
   !isBinary && size <= limits.mounted_file_bytes_max && !isEnvFile(path) && !isPlaceholderFile(path);

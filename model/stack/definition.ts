@@ -9,6 +9,9 @@ export const measureStackFiles = (files: StackFiles): number => getCodec('StackF
 export const fitsStackFilesLimit = (files: StackFiles): boolean =>
   files.files.length <= limits.page_upload_files_max && measureStackFiles(files) <= limits.stack_files_bytes_max;
 
+/** Whether the files were pasted or picked in the web UI, and did not come with a project's folder. */
+export const beganInWebUi = ({ is_uploaded, is_remote }: StackFiles): boolean => is_uploaded && !is_remote;
+
 /**
  * Whether a stored path may be written below the stack file's folder. Whoever deploys chooses the paths, and git would
  * run what they put into ".git".

@@ -15,20 +15,27 @@ export const toStackContent = (
   mountedFiles: FileList = [],
 ): StackContent => ({ files: new Map([...mountedFiles, ...files].map(({ path, data }) => [path, data])), variables });
 
-/** Adds the step from `before` to `after` to the `earlier` edits, which have led to `before`. */
+/**
+ * Adds the step from `before` to `after` to the `earlier` edits, which have led to `before`. `deleted`: the paths that
+ * are missing in `after` because the user has deleted them.
+ */
 export function recordEdit(
   before: StackContent,
   after: StackContent,
   author: string,
   earlier: StackEdit | null = null,
+  deleted: readonly string[] = [],
 ): StackEdit {
-  const originals = [...after.files].flatMap(([path, data]) => {
+  const deletedEarlier = (earlier?.originals ?? []).flatMap(({ path }) => (before.files.has(path) ? [] : path));
+  const originals = [...new Set([...after.files.keys(), ...deleted, ...deletedEarlier])].flatMap((path) => {
+    const data = after.files.get(path);
     const original = earlier?.originals.find((file) => file.path === path) ?? {
       path,
       data: before.files.get(path) ?? Buffer.alloc(0),
       is_missing: !before.files.has(path),
     };
-    return original.is_missing || !original.data.equals(data) ? original : [];
+    const isSame = data ? !original.is_missing && original.data.equals(data) : original.is_missing;
+    return isSame ? [] : original;
   });
   const variables = Object.keys({ ...before.variables, ...after.variables }).filter(
     (name) => before.variables[name] !== after.variables[name],

@@ -22,7 +22,7 @@ export function createStackPatch({ originals, variables }: StackEdit, edited: St
   const patch: StackPatch = { text: '', warnings: [] };
   for (const { path, data: original, is_missing } of originals) {
     const data = edited.files.get(path);
-    const obstacle = data ? findObstacle(path, [original, data]) : 'it is no longer stored';
+    const obstacle = data ? findObstacle(path, [original, data]) : 'it was deleted, or is no longer stored';
     if (data && obstacle === undefined) patch.text += formatFileDiff(path, is_missing ? undefined : original, data);
     else patch.warnings.push(`the patch lacks the change of ${path}, since ${obstacle}`);
   }

@@ -90,7 +90,14 @@ export function toMountPath(
   const resolved = toAbsolutePath(path, node, context);
   const start = /^~(\/|$)/.test(path) ? getVariable(node.origin.env, 'HOME') : path;
   const advice = 'write an absolute path on the nodes, or use a config for a single file';
-  if (context.isRemote && !isAbsolute(path) && !isUploadedByDeploy)
+  if (isUploadedByDeploy) return resolved;
+  if (context.isUploaded && !isAbsolute(start ?? ''))
+    return reportInvalid(
+      node,
+      context,
+      `"${path}" is relative, but uploaded files have no folder on the nodes: ${advice}`,
+    );
+  if (context.isRemote && !isAbsolute(path))
     warnAt(
       node.at,
       context,
@@ -99,12 +106,7 @@ export function toMountPath(
         `"${path}" is on this machine, and is not copied. The nodes mount their own ${resolved}: ${advice}`,
       ),
     );
-  if (!context.isUploaded || isAbsolute(start ?? '')) return resolved;
-  return reportInvalid(
-    node,
-    context,
-    `"${path}" is relative, but uploaded files have no folder on the nodes: ${advice}. Or deploy once with "swarm stack deploy", which sends project files, and then edit the stack here`,
-  );
+  return resolved;
 }
 
 /** Returns the value of a key, if the node has it. */

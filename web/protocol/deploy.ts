@@ -4,10 +4,24 @@ import type { StackPatch } from '../../model/stack/patch.js';
 import type { ActionPlan } from './actions.js';
 import type { CallSignature } from './messages.js';
 
+export interface UploadedFile {
+  /** Relative to the folder in which `swarm stack deploy` would run. */
+  path: string;
+  /** The content in base64. */
+  data: string;
+  /** Set if the user has edited a file from their disk: its content there. Null for a file that the disk lacks. */
+  original?: string | null;
+  /** The file belongs to a database, which no deploy sends. `data` has only enough to recognize that. */
+  isStub?: true;
+}
+
 /** Everything that the stack's files can refer to. Nothing is read from the server's disk or environment. */
 export interface StackUpload {
-  /** `path` is relative to the folder in which `swarm stack deploy` would run. `data` is the content in base64. */
-  files: { path: string; data: string }[];
+  files: UploadedFile[];
+  /** The folders whose content is in `files`, apart from what `.swarmignore` lists. They replace the deployed ones. */
+  folders?: string[];
+  /** The files are those of a project's folder. A mounted path that they lack is missing there too. */
+  isCheckout?: true;
   /** The paths of the Compose files. Later ones override earlier ones. */
   compose: string[];
   /** In the syntax of `.env`. They take precedence over that file, as the command's environment variables do. */
@@ -19,6 +33,8 @@ export interface StackUpload {
    * deploy then keeps the stack's built images and secrets, and the project files that are not among `files`.
    */
   base?: string;
+  /** The mounted files that an edit deletes. */
+  deleted?: string[];
 }
 
 /** The stored files of a stack's present version. */
@@ -32,6 +48,14 @@ export interface EditableStack {
   hostMounts: string[];
   /** The paths and variables that earlier edits have changed since the last deploy from a checkout. */
   edited: string[];
+  /** Whether a file `.env` would give variables. */
+  readsEnvFile: boolean;
+}
+
+/** A deploy from the web UI that has failed, and whose files the stack no longer has. */
+export interface UndoneEdit {
+  revision: number;
+  author: string;
 }
 
 /** A position in an uploaded file. Lines and columns count from 1. */
@@ -65,6 +89,8 @@ export interface UploadCheckResult {
   used: string[];
   /** The files that were looked up, but are missing from the upload. */
   wanted: { path: string; isRequired: boolean }[];
+  /** The files and folders of the project that services mount, as paths of the upload. */
+  mounts: { path: string; isWritable: boolean }[];
 }
 
 export interface UploadDeployRequest {
@@ -91,8 +117,13 @@ export interface SubmittedDeploy {
 export type DeployRunItem = { line: DeployProgressLine } | { stored: SubmittedDeploy };
 
 export interface DeployCalls {
-  /** The files of the stack's present version, or null if they are not stored. */
-  'deploy.stored': CallSignature<{ stack: string }, { stored: EditableStack | null }>;
+  /** The files of a revision, or by default of the stack's present version. Null if they are not stored. */
+  'deploy.stored': CallSignature<
+    { stack: string; revision?: number },
+    { stored: EditableStack | null; undone?: UndoneEdit }
+  >;
+  /** The files as a tar.gz, in base64. They need not be valid. */
+  'deploy.archive': CallSignature<StackUpload, { data: string }>;
   /** The edit as a patch for the checkout, together with the earlier edits that it lacks. */
   'deploy.patch': CallSignature<StackUpload, StackPatch>;
   'deploy.check': CallSignature<StackUpload, UploadCheckResult>;

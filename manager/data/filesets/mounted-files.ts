@@ -6,6 +6,7 @@ import { readFileset } from '../../../model/project/fileset.js';
 import { isLeaf, isPlaceholderFile, type FilesetManifest } from '../../../model/project/manifest.js';
 import {
   findInnerPath,
+  hasPrivateKey,
   isSmallTextFile,
   toCheckoutPath,
   type UploadedMount,
@@ -13,8 +14,6 @@ import {
 import type { FilesetRef } from '../../../proto/gen/swarm/v1/FilesetRef.js';
 import type { MountedFile } from '../../../proto/gen/swarm/v1/MountedFile.js';
 import type { FilesetReplicator } from './fileset-replicator.js';
-
-const PRIVATE_KEY = /-----BEGIN [A-Z ]*PRIVATE KEY/;
 
 /**
  * A mount gives all its small text files, or none if they exceed the limits: an arbitrary part of a program's source
@@ -53,7 +52,7 @@ export async function readMountedFiles(
     [count, bytes] = [count + sizes.size, bytes + size];
     for (const file of await readFiles(getFilesets(), { stack, digest: mount.digest }, new Set(sizes.keys()))) {
       const path = toCheckoutPath(mount, file.path);
-      if (!PRIVATE_KEY.test(file.data.toString())) files.set(path, { ...file, path });
+      if (!hasPrivateKey(file.data)) files.set(path, { ...file, path });
     }
     for (const [path] of entries) omitted.add(toCheckoutPath(mount, path));
   }

@@ -2,17 +2,22 @@
 import { formatBytes } from '../../../lib/format.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
+import { isWithin } from '../../../lib/relative-paths.js';
+import { looksBinary } from '../../../model/project/manifest.js';
+import { hasPrivateKey, isSmallTextFile } from '../../../model/project/mounted-files.js';
+import { findDeploySources } from '../../../model/revision/sources.js';
+import { getRevisionDisplayState, listRevisionsSinceRemoval } from '../../../model/revision/stack-history.js';
 import { fitsStackFilesLimit } from '../../../model/stack/definition.js';
 import { recordEdit, type StackContent } from '../../../model/stack/edit.js';
 import { DEFAULT_ENV_FILE } from '../../../model/variables/names.js';
 import type { StackEdit } from '../../../proto/gen/swarm/v1/StackEdit.js';
 import type { StackFiles } from '../../../proto/gen/swarm/v1/StackFiles.js';
-import type { Service } from '../../../proto/types.js';
+import type { Service, StackRevision } from '../../../proto/types.js';
 import type { FileChange } from '../../../client/stack/edited-mounts.js';
 import type { StoredStackFiles } from '../../../client/stack/stored-files.js';
 import { listOwnVariables } from '../../../stackfiles/capture.js';
 import { getSubpath } from '../../../stackfiles/project-files/paths.js';
-import type { EditableStack, StackUpload } from '../../protocol/deploy.js';
+import type { EditableStack, StackUpload, UndoneEdit, UploadCheckResult } from '../../protocol/deploy.js';
 import { computeBasis } from '../actions/basis.js';
 import type { ValidUpload } from './read-upload.js';
 import { formatVariablesField } from './variables-field.js';
@@ -37,7 +42,17 @@ export function toEditableStack(stored: StoredStackFiles, services: readonly Ser
     omittedMounts,
     hostMounts: listHostMounts(definition.files.folder, services),
     edited: edit ? [...edit.originals.map(({ path }) => path), ...edit.variables] : [],
+    readsEnvFile: !definition.files.ignores_env_file,
   };
+}
+
+/** Returns the last deploy of the stack if it came from the web UI, went wrong, and a rollback has taken its files away. */
+export function findUndoneEdit(history: readonly StackRevision[]): UndoneEdit | undefined {
+  const revisions = listRevisionsSinceRemoval(history);
+  const last = revisions.findLast(({ cause }) => cause === 'deployed');
+  if (!last?.sources?.is_from_web_ui || getRevisionDisplayState(last) === 'succeeded') return undefined;
+  const isUndone = ![findDeploySources(revisions)?.definition_id, ''].includes(last.sources.definition_id);
+  return isUndone ? { revision: last.number, author: last.author } : undefined;
 }
 
 function listHostMounts(folder: string, services: readonly Service[]): string[] {
@@ -57,59 +72,134 @@ function listMountedPaths({ definition, mountedFiles }: StoredStackFiles): strin
 export interface UploadEdit {
   content: StackContent;
   /** The paths and the names of variables that differ from the stored ones. */
-  changed: string[];
+  changed: { name: string; kind: 'file' | 'variable'; verb: 'create' | 'update' | 'remove' }[];
+  /** How an edit changes the mounts that it does not send whole. */
   fileChanges: FileChange[];
   /** Includes the earlier edits, if they are known. */
   record: StackEdit;
-  /** The paths of new or changed files that the deploy has no use for. */
+  /** Whether `record` has all that the files' origin lacks. */
+  isRecordComplete: boolean;
+  /** The paths of new or changed files that an edit has no use for. */
   leftOut: string[];
 }
 
-/** `used`: the paths of the files that reading the upload has needed. Throws PAGE_STACK_TOO_LARGE. */
+const NO_CONTENT: StackContent = { files: new Map(), variables: {} };
+
+/** Whether a file is sent as the user's disk has it, apart from its `original`. */
+export const isFromFolder = ({ isCheckout, folders = [] }: StackUpload, path: string): boolean =>
+  isCheckout === true || folders.some((folder) => isWithin(path, folder));
+
+/** `stored` is set for an edit. Throws PAGE_STACK_TOO_LARGE. */
 export function compareUpload(
-  stored: StoredStackFiles,
+  stored: StoredStackFiles | undefined,
   upload: StackUpload,
-  { used, stackFiles, env }: Pick<ValidUpload, 'stackFiles' | 'env'> & { used: readonly string[] },
+  read: Pick<ValidUpload, 'stackFiles' | 'env'> & Pick<UploadCheckResult, 'used' | 'mounts'>,
   author: string,
 ): UploadEdit {
+  const { used, stackFiles, env } = read;
+  const before = stored?.content ?? NO_CONTENT;
   const uploaded = new Map(upload.files.map(({ path, data }) => [path, Buffer.from(data, 'base64')]));
-  const mounted = new Map(stored.mountedFiles.map(({ path, data }) => [path, uploaded.get(path) ?? data]));
-  const [tooLarge] = [...mounted].find(([, { length }]) => length > limits.mounted_file_bytes_max) ?? [];
+  const isOnlyMounted = (path: string): boolean =>
+    !used.includes(path) && read.mounts.some((mount) => isWithin(path, mount.path));
+  const { kept, added, deleted } = compareMountedFiles(stored, upload, uploaded, isOnlyMounted);
+  const editedOnDisk = upload.files.filter(
+    ({ path, original }) => original !== undefined && isFromFolder(upload, path),
+  );
+  // Neither a secret nor the unused rest of `.env` may reach the record, or a patch.
+  const isRecorded = ([path, data]: [string, Buffer]): boolean => {
+    if (isOnlyMounted(path))
+      return (added.has(path) || editedOnDisk.some((file) => file.path === path)) && isShownInEditor(path, data);
+    if (!used.includes(path)) return false;
+    return stackFiles
+      ? stackFiles.files.some((file) => file.path === path && (path !== DEFAULT_ENV_FILE || file.data.length > 0))
+      : before.files.has(path) || upload.compose.includes(path);
+  };
+  const content: StackContent = {
+    files: new Map([...kept, ...[...uploaded].filter(isRecorded)]),
+    variables: stackFiles ? listOwnVariables(stackFiles) : Object.fromEntries(env),
+  };
+  const step = recordEdit(before, content, author, null, deleted);
+  const fileChanges = step.originals.flatMap(({ path, data, is_missing }) =>
+    is_missing || isFromFolder(upload, path) ? [] : { path, before: data, after: content.files.get(path) },
+  );
+  return {
+    content,
+    changed: stored ? listChanges(step, content) : [],
+    fileChanges: [...fileChanges, ...[...added].map(([path, after]) => ({ path, before: undefined, after }))],
+    record:
+      stored || upload.isCheckout
+        ? recordSinceOrigin(stored, upload, { content, deleted, env }, author)
+        : { originals: [], variables: [], author },
+    isRecordComplete: stored?.edit !== null || upload.isCheckout === true,
+    leftOut: [...uploaded].flatMap(([path, data]) => {
+      const isSent = used.includes(path) || kept.has(path) || added.has(path) || isFromFolder(upload, path);
+      return !stored || isSent || before.files.get(path)?.equals(data) ? [] : path;
+    }),
+  };
+}
+
+const isShownInEditor = (path: string, data: Buffer): boolean =>
+  isSmallTextFile(path, { size: data.length, isBinary: looksBinary(data) }) && !hasPrivateKey(data);
+
+function compareMountedFiles(
+  stored: StoredStackFiles | undefined,
+  upload: StackUpload,
+  uploaded: ReadonlyMap<string, Buffer>,
+  isOnlyMounted: (path: string) => boolean,
+): { kept: Map<string, Buffer>; added: Map<string, Buffer>; deleted: string[] } {
+  const shown = (stored?.mountedFiles ?? []).filter(({ path }) => !isFromFolder(upload, path));
+  const deleted = shown.flatMap(({ path }) => (upload.deleted?.includes(path) && !uploaded.has(path) ? path : []));
+  const kept = new Map(
+    shown.flatMap(({ path, data }) => (deleted.includes(path) ? [] : [[path, uploaded.get(path) ?? data] as const])),
+  );
+  const [tooLarge] = [...kept].find(([, { length }]) => length > limits.mounted_file_bytes_max) ?? [];
   if (tooLarge !== undefined)
     throw swarmError('PAGE_STACK_TOO_LARGE', {
       why: `the mounted file ${tooLarge} has more than ${formatBytes(limits.mounted_file_bytes_max)}`,
     });
-  // Neither a secret nor the unused rest of `.env` may reach the record, or a patch.
-  const isRecorded = (path: string): boolean =>
-    stackFiles
-      ? stackFiles.files.some((file) => file.path === path && (path !== DEFAULT_ENV_FILE || file.data.length > 0))
-      : stored.content.files.has(path) || upload.compose.includes(path);
-  const content: StackContent = {
-    files: new Map([...mounted, ...[...uploaded].filter(([path]) => used.includes(path) && isRecorded(path))]),
-    variables: stackFiles ? listOwnVariables(stackFiles) : Object.fromEntries(env),
+  // Where the editor does not show the files, a new one might replace one that the user has never seen.
+  const isNew = (path: string): boolean =>
+    stored !== undefined &&
+    !isFromFolder(upload, path) &&
+    !stored.content.files.has(path) &&
+    !stored.omittedMounts.some((omitted) => isWithin(path, omitted));
+  return { kept, deleted, added: new Map([...uploaded].filter(([path]) => isOnlyMounted(path) && isNew(path))) };
+}
+
+const listChanges = ({ originals, variables }: StackEdit, content: StackContent): UploadEdit['changed'] => [
+  ...originals.map(({ path: name, is_missing }) => {
+    const verb = is_missing ? 'create' : content.files.has(name) ? 'update' : 'remove';
+    return { name, kind: 'file', verb } as const;
+  }),
+  ...variables.map((name) => ({ name, kind: 'variable', verb: 'update' }) as const),
+];
+
+/** A folder is a checkout, so the record of its files starts again at what the user's disk has. */
+function recordSinceOrigin(
+  stored: StoredStackFiles | undefined,
+  upload: StackUpload,
+  { content, deleted, env }: { content: StackContent; deleted: string[] } & Pick<ValidUpload, 'env'>,
+  author: string,
+): StackEdit {
+  const { files, variables } = stored?.content ?? NO_CONTENT;
+  const onDisk = upload.files.flatMap(({ path, data, original = data }) =>
+    isFromFolder(upload, path) && original !== null ? [[path, Buffer.from(original, 'base64')] as const] : [],
+  );
+  const origin = new Map([...[...files].filter(([path]) => !isFromFolder(upload, path)), ...onDisk]);
+  const earlier = stored?.edit && {
+    ...stored.edit,
+    originals: stored.edit.originals.filter(({ path }) => !isFromFolder(upload, path)),
   };
-  const step = recordEdit(stored.content, content, author);
-  return {
-    content,
-    changed: [...step.originals.map(({ path }) => path), ...step.variables],
-    fileChanges: step.originals.flatMap(({ path, data: before }) => {
-      const after = content.files.get(path);
-      return after ? { path, before, after } : [];
-    }),
-    record: recordEdit(stored.content, content, author, stored.edit),
-    leftOut: [...uploaded].flatMap(([path, data]) =>
-      used.includes(path) || mounted.has(path) || stored.content.files.get(path)?.equals(data) ? [] : path,
-    ),
-  };
+  const record = recordEdit({ files: origin, variables }, content, author, earlier, deleted);
+  return upload.isCheckout ? { ...record, variables: record.variables.filter((name) => env.has(name)) } : record;
 }
 
 /** Without a record of the earlier edits, the new one would pass for all that a checkout lacks. */
 export function withEditRecord(
   stackFiles: StackFiles | undefined,
-  stored: StoredStackFiles,
-  { record }: UploadEdit,
+  { record, isRecordComplete }: UploadEdit,
 ): { stackFiles: StackFiles | undefined; warnings: string[] } {
-  if (!stackFiles || !stored.edit) return { stackFiles, warnings: [] };
+  if (!stackFiles || !isRecordComplete) return { stackFiles, warnings: [] };
   const recorded = { ...stackFiles, edit: record };
   if (fitsStackFilesLimit(recorded)) return { stackFiles: recorded, warnings: [] };
   return { stackFiles, warnings: ['the files are too large to keep their originals too. Download the patch now'] };

@@ -7,6 +7,7 @@
 import * as v from 'valibot';
 import { limits } from '../../../lib/limits.js';
 import { createStackPatch } from '../../../model/stack/patch.js';
+import { fetchStackHistory } from '../../../client/history.js';
 import { deploy } from '../../../client/stack/deploy.js';
 import { formatDeployProgress } from '../../../client/stack/progress-lines.js';
 import { fetchStoredFiles } from '../../../client/stack/stored-files.js';
@@ -15,17 +16,32 @@ import { checkBasis } from '../actions/basis.js';
 import { withoutCancellation } from '../context.js';
 import { defineQuery, nameSchema, type CallHandlerMap, type InputSchema } from '../call-handler.js';
 import { listMirroredStackServices } from '../stacks/services.js';
-import { identifyStoredFiles, toEditableStack } from './edit.js';
+import { packUpload } from './archive.js';
+import { findUndoneEdit, identifyStoredFiles, toEditableStack } from './edit.js';
 import { prepareDeploy } from './prepare.js';
 import { readStack, readValidStack } from './read-stack.js';
 
-const { page_upload_bytes_max: BYTES_MAX, page_upload_files_max: FILES_MAX } = limits;
+const {
+  page_upload_bytes_max: BYTES_MAX,
+  page_upload_files_max: FILES_MAX,
+  page_upload_entries_max: ENTRIES_MAX,
+} = limits;
 
 const pathSchema = v.pipe(v.string(), v.nonEmpty(), v.maxLength(limits.page_path_max));
+const pathsSchema = v.exactOptional(v.pipe(v.array(pathSchema), v.maxLength(ENTRIES_MAX)));
+const fileSchema = v.object({
+  path: pathSchema,
+  data: v.string(),
+  original: v.exactOptional(v.nullable(v.string())),
+  isStub: v.exactOptional(v.literal(true)),
+});
 const uploadSchema: InputSchema<StackUpload> = v.object({
+  folders: pathsSchema,
+  deleted: pathsSchema,
+  isCheckout: v.exactOptional(v.literal(true)),
   files: v.pipe(
-    v.array(v.object({ path: pathSchema, data: v.string() })),
-    v.maxLength(FILES_MAX),
+    v.array(fileSchema),
+    v.maxLength(ENTRIES_MAX),
     v.check(
       (files) => files.reduce((sum, { data }) => sum + Buffer.byteLength(data, 'base64'), 0) <= BYTES_MAX,
       `they have more than ${BYTES_MAX} bytes`,
@@ -45,18 +61,36 @@ const deployFields = {
 };
 
 export const deployHandlers: CallHandlerMap<DeployCalls> = {
-  'deploy.stored': defineQuery('deploy', v.object({ stack: nameSchema }), async ({ stack }, context) => {
-    const { mirror, call } = context;
-    const [stored] = await Promise.all([fetchStoredFiles(context, stack), mirror.waitUntilLoaded(call.signal)]);
-    return { stored: stored ? toEditableStack(stored, listMirroredStackServices(stack, mirror.state)) : null };
-  }),
+  'deploy.stored': defineQuery(
+    'deploy',
+    v.object({ stack: nameSchema, revision: v.exactOptional(v.pipe(v.number(), v.safeInteger(), v.minValue(1))) }),
+    async ({ stack, revision = 0 }, context) => {
+      const { mirror, call } = context;
+      const [stored, { revisions }] = await Promise.all([
+        fetchStoredFiles(context, stack, { revision }),
+        fetchStackHistory(context, stack, { withServices: false }),
+        mirror.waitUntilLoaded(call.signal),
+      ]);
+      const undone = findUndoneEdit(revisions);
+      return {
+        stored: stored ? toEditableStack(stored, listMirroredStackServices(stack, mirror.state)) : null,
+        ...(undone && { undone }),
+      };
+    },
+  ),
+  'deploy.archive': defineQuery('deploy', uploadSchema, async (upload) => ({
+    data: (await packUpload(upload)).toString('base64'),
+  })),
   'deploy.patch': defineQuery('deploy', uploadSchema, async (upload, context) => {
     const { edited, storedFiles } = await readValidStack(upload, context);
-    if (!edited || !storedFiles) return { text: '', warnings: [] };
+    if (!storedFiles) return { text: '', warnings: [] };
     const { text, warnings } = createStackPatch(edited.record, edited.content);
     if (identifyStoredFiles(storedFiles) !== upload.base)
       warnings.unshift('the stack has got other files since you opened these. The patch undoes that change');
-    if (!storedFiles.edit) warnings.push('the patch starts from the stored files, which no checkout may have');
+    if (!edited.isRecordComplete)
+      warnings.push(
+        'the patch lacks the edits that are already deployed, since their originals are not stored. Download the files instead',
+      );
     return { text, warnings };
   }),
   'deploy.check': defineQuery(

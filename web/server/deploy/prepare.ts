@@ -1,23 +1,27 @@
 /** Plans the deploy of an upload, and says in the plan how the files differ from the swarm. */
+import { posix } from 'node:path';
+import { isWithin } from '../../../lib/relative-paths.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { maskValue } from '../../../model/access/passwords.js';
 import { findDeploySources } from '../../../model/revision/sources.js';
 import { fetchStackHistory } from '../../../client/history.js';
 import { listUnstoredFileWarnings } from '../../../client/stack/file-warnings.js';
-import { planDeploy, type PlannedDeploy } from '../../../client/stack/make-plan.js';
+import { planDeploy, type DeployRequest, type PlannedDeploy } from '../../../client/stack/make-plan.js';
 import { formatDeployProgress } from '../../../client/stack/progress-lines.js';
-import { prepareRedeploy } from '../../../client/stack/redeploy.js';
+import { prepareRedeploy, type UploadedMounts } from '../../../client/stack/redeploy.js';
 import type { DeploySources } from '../../../proto/gen/swarm/v1/DeploySources.js';
 import { describeOrphans } from '../../../stackfiles/plan/format.js';
 import type { DeployPlan, PlanOperation } from '../../../stackfiles/plan/operations.js';
+import { resolveProjectFiles } from '../../../stackfiles/project-files/resolve.js';
 import type { ActionPlan, PlannedChange } from '../../protocol/actions.js';
-import type { UploadDeployRequest } from '../../protocol/deploy.js';
+import type { StackUpload, UploadDeployRequest } from '../../protocol/deploy.js';
 import { formatSwarmCommand } from '../actions/action-handler.js';
 import { buildStackPlan } from '../actions/stack-plan.js';
 import type { WebUiCallContext } from '../context.js';
-import { identifyStoredFiles, withEditRecord, type UploadEdit } from './edit.js';
+import { identifyStoredFiles, isFromFolder, withEditRecord, type UploadEdit } from './edit.js';
 import { fromProjectMessage } from './project-transfer.js';
 import { readValidStack, type ValidStack } from './read-stack.js';
+import { createUploadedMounts } from './uploaded-mounts.js';
 
 /** Returns the deploy twice: `plan` for the user to review, and `planned` for its execution. */
 export async function prepareDeploy(
@@ -25,15 +29,15 @@ export async function prepareDeploy(
   context: WebUiCallContext,
 ): Promise<{ plan: ActionPlan; planned: PlannedDeploy }> {
   const read = await readValidStack(request.upload, context);
-  const { checked, ready, edited } = read;
+  const { checked, ready, edited, storedFiles } = read;
   const { planned, warnings } = await planUpload(request, read, context);
   const plan = await buildStackPlan(
     context,
     planned,
-    edited ? '' : formatDeployCommand(request, checked.name, ready.env),
+    storedFiles ? '' : formatDeployCommand(request, checked.name, ready.env),
     { rollbackOnFailure: request.rollbackOnFailure, skipBackup: request.skipBackup },
   );
-  const changes = [...plan.changes, ...(edited ? listTextChanges(edited) : [])];
+  const changes = [...plan.changes, ...listTextChanges(edited)];
   const isNothing = changes.length === 0;
   const isTextOnly = plan.isNothing && !isNothing;
   const { orphans, inactive } = planned.plan;
@@ -47,7 +51,9 @@ export async function prepareDeploy(
       notes: [...(isTextOnly ? ['no service changes. Only the stored files do'] : []), ...plan.notes],
       warnings: [
         ...describeOrphans(orphans, inactive, 'Prune'),
-        ...(edited?.leftOut ?? []).map((path) => `${path} is left out: the stack neither reads it, nor has it mounted`),
+        ...edited.leftOut.map(
+          (path) => `${path} is left out: the stack does not read it, and no mount that the editor shows has it`,
+        ),
         ...warnings,
         // The plan has this warning if a service changes.
         ...(isTextOnly ? listUnstoredFileWarnings(planned.stackFiles) : []),
@@ -57,25 +63,57 @@ export async function prepareDeploy(
   };
 }
 
+/** Returns the mounts that the upload sends whole, as a deploy from a checkout does. */
+function findUploadedMounts(upload: StackUpload, read: ValidStack): UploadedMounts {
+  const { checked, ready, edited, storedFiles, deployed } = read;
+  const { top, project, ignoreTable } = ready;
+  const isNew = (path: string): boolean =>
+    storedFiles ? edited.fileChanges.some((change) => change.path === path && !change.before) : true;
+  // A stored file may lack its sealed lines.
+  const files = upload.files.filter(({ path }) => isFromFolder(upload, path) || isNew(path));
+  const shown = [...(storedFiles?.mountedFiles.map(({ path }) => path) ?? []), ...(storedFiles?.omittedMounts ?? [])];
+  // A file that the Compose files read, such as conf/app.env, does not stand for its whole folder.
+  const isFilled = (mount: string): boolean =>
+    !shown.some((path) => isWithin(path, mount)) &&
+    files.some(({ path }) => path === mount || (isWithin(path, mount) && !checked.used.includes(path)));
+  const covered = checked.mounts.flatMap(({ path }) =>
+    isWithin(path, '.') && (isFromFolder(upload, path) || isFilled(path)) ? path : [],
+  );
+  const tree = { ...upload, files, top, projectFolder: project.source.folder, deployed };
+  return createUploadedMounts(checked.name, tree, ignoreTable, covered);
+}
+
+async function resolveContent(
+  upload: StackUpload,
+  read: ValidStack,
+  context: WebUiCallContext,
+): Promise<Pick<DeployRequest, 'wanted' | 'files' | 'warnings' | 'resolveImage'>> {
+  const { checked, ready, stored, storedFiles, edited } = read;
+  const [stack, project] = [checked.name, fromProjectMessage(ready.project, stored)];
+  const uploaded = findUploadedMounts(upload, read);
+  if (!storedFiles) {
+    const files = await resolveProjectFiles(context, { stack, project, isRemote: true, reader: uploaded.reader });
+    return { wanted: files.convert(project), files, resolveImage: 'always' };
+  }
+  const sendsFiles = checked.mounts.some(({ path }) => uploaded.covers(posix.resolve(ready.top, path)));
+  const content = await prepareRedeploy(context, {
+    ...{ stack, project, uploaded, builds: ready.builds, changes: edited.fileChanges },
+    // Only a remote deploy warns that a path stays on its host, and gets no files.
+    isRemote: sendsFiles || storedFiles.definition.files.is_remote,
+  });
+  return upload.isCheckout ? { ...content, resolveImage: 'always' } : content;
+}
+
 async function planUpload(
   { upload, prune }: UploadDeployRequest,
-  { checked: { name: stack }, ready, stored, storedFiles, edited }: ValidStack,
+  read: ValidStack,
   context: WebUiCallContext,
 ): Promise<{ planned: PlannedDeploy; warnings: string[] }> {
-  const { specs, edit, localValues, absent, mentions, env } = ready;
-  const content = edit
-    ? await prepareRedeploy(context, {
-        stack,
-        project: fromProjectMessage(edit.project, stored),
-        builds: edit.builds,
-        isRemote: storedFiles?.definition.files.is_remote === true,
-        changes: edited?.fileChanges ?? [],
-      })
-    : ({ wanted: specs, resolveImage: 'always' } as const);
-  const { stackFiles, warnings } =
-    storedFiles && edited
-      ? withEditRecord(ready.stackFiles, storedFiles, edited)
-      : { stackFiles: ready.stackFiles, warnings: [] as string[] };
+  const { checked, ready, storedFiles, edited } = read;
+  const { localValues, absent, mentions, env } = ready;
+  const stack = checked.name;
+  const content = await resolveContent(upload, read, context);
+  const { stackFiles, warnings } = withEditRecord(ready.stackFiles, edited);
   const last = findDeploySources((await fetchStackHistory(context, stack, { withServices: false })).revisions);
   const isEdit = storedFiles !== undefined;
   const sources: DeploySources = {
@@ -99,7 +137,8 @@ async function planUpload(
       localValues,
       sources,
       mentions,
-      isEdit,
+      // A folder may lack earlier edits, and its .env is not in view.
+      isEdit: isEdit && !upload.isCheckout,
       stackFiles,
       prune,
       credentials: () => Promise.resolve(''),
@@ -119,15 +158,8 @@ const withoutFinishedRollbacks = (plan: DeployPlan): DeployPlan => ({
   }),
 });
 
-const listTextChanges = ({ changed, content }: UploadEdit): PlannedChange[] =>
-  changed.map((name) => ({
-    verb: 'update',
-    kind: content.files.has(name) ? 'file' : 'variable',
-    name,
-    why: '',
-    differences: [],
-    effects: [],
-  }));
+const listTextChanges = ({ changed }: UploadEdit): PlannedChange[] =>
+  changed.map((change) => ({ ...change, why: '', differences: [], effects: [] }));
 
 /** Names the files that others have deployed since the editor was opened. */
 function listReplacedFiles(

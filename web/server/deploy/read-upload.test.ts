@@ -4,11 +4,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'node:test';
 import { limits } from '../../../lib/limits.js';
+import { convertProject } from '../../../stackfiles/convert/convert.js';
+import { NO_VARIABLES } from '../../../stackfiles/variables/stored.js';
 import { uploadOf } from '../testing/uploads.js';
+import { fromProjectMessage } from './project-transfer.js';
 import { readUpload, type UploadReadResult } from './read-upload.js';
 
 const web = (more = ''): string => `services:\n  web:\n    image: app:1\n${more}`;
-const containerOf = ({ ready }: UploadReadResult) => ready?.specs.services[0]?.task_template?.container_spec;
+const specsOf = ({ ready }: UploadReadResult) =>
+  ready && convertProject(fromProjectMessage(ready.project, NO_VARIABLES), 'shop');
+const containerOf = (reading: UploadReadResult) => specsOf(reading)?.services[0]?.task_template?.container_spec;
 const remarksOf = ({ checked }: UploadReadResult): string[] =>
   checked.remarks.map(({ severity, place: at, text }) => `${severity} ${at?.path}:${at?.line}:${at?.column} ${text}`);
 
@@ -58,11 +63,16 @@ test('upload: variables come from the field and from .env, and never from the pr
   assert.match(remarksOf(ofSecret).join(), /^error .*the variable PATH is not set/);
 });
 
-test('upload: a mount needs an absolute path, since the files have no folder', () => {
+test('upload: a relative mount must be in the folder, and a device needs an absolute path', () => {
   const mounting = (source: string, variables = '') =>
     readUpload(uploadOf({ 'compose.yml': web(`    volumes: ["${source}:/x"]`) }, { variables }));
-  for (const source of ['.', './html', '../'.repeat(40) + 'etc'])
-    assert.match(remarksOf(mounting(source)).join(), /^error compose.yml:4:15 .* is relative, but uploaded files/);
+  for (const [source, path] of [
+    ['.', '.'],
+    ['./a/../html/', 'html'],
+  ] as const)
+    assert.deepEqual(mounting(source).checked.mounts, [{ path, isWritable: true }]);
+  for (const source of ['../html', '../'.repeat(40) + 'etc'])
+    assert.match(remarksOf(mounting(source)).join(), /^error .* is outside the folder of the Compose file/);
   assert.match(remarksOf(mounting('~/x')).join(), /HOME is not set/);
   assert.equal(containerOf(mounting('~/x', 'HOME=/home/ana'))?.mounts?.[0]?.source, '/home/ana/x');
   assert.equal(containerOf(mounting('/srv'))?.mounts?.[0]?.source, '/srv');
@@ -75,7 +85,7 @@ test('upload: texts are decoded as by the command, and a secret keeps its bytes'
   const text = web('    env_file: a.env\nsecrets: {key: {file: key}}').replaceAll('\n', '\r\n');
   const files = { 'compose.yml': `\uFEFF${text}`, 'a.env': '\uFEFFA=ä\r\n', key };
   const reading = readUpload(uploadOf(files));
-  assert.deepEqual([containerOf(reading)?.env, reading.ready?.specs.secrets[0]?.data], [['A=ä'], key]);
+  assert.deepEqual([containerOf(reading)?.env, specsOf(reading)?.secrets[0]?.data], [['A=ä'], key]);
   const latin = readUpload(uploadOf({ 'compose.yml': Buffer.from(web('# ä'), 'latin1') }));
   assert.match(remarksOf(latin).join(), /cannot read compose.yml: line 4 is not valid UTF-8/);
   const wide = readUpload(uploadOf({ 'compose.yml': Buffer.from(`\uFEFF${web()}`, 'utf16le') }));

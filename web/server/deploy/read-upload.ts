@@ -4,6 +4,7 @@
  */
 import { dirname } from 'node:path';
 import { serialize } from 'node:v8';
+import { isWithin } from '../../../lib/relative-paths.js';
 import { truncateToBytes } from '../../../lib/truncate.js';
 import { hasCode, getErrorMessage, swarmError } from '../../../lib/errors.js';
 import { formatBytes } from '../../../lib/format.js';
@@ -16,6 +17,8 @@ import { OMITTED_VALUE } from '../../../stackfiles/capture.js';
 import { convertProject } from '../../../stackfiles/convert/convert.js';
 import { examineStack, formatUnsetWarning, type ExaminedStack } from '../../../stackfiles/load.js';
 import { formatProblem, type SourcePosition, type StackFile } from '../../../stackfiles/problems.js';
+import { getDeclaredFolders, listMountedPaths } from '../../../stackfiles/project-files/paths.js';
+import type { Project } from '../../../stackfiles/project.js';
 import type { StackSpecs } from '../../../stackfiles/stack-specs.js';
 import type { EnvFileDialect } from '../../../stackfiles/variables/env-file.js';
 import { findLocalValues, type LocalValue } from '../../../stackfiles/variables/local-values.js';
@@ -24,6 +27,7 @@ import { listAbsentSources, listVariableMentions, type VariableMention } from '.
 import type { UploadCheckResult, UploadDiagnostic, StackUpload } from '../../protocol/deploy.js';
 import { toProjectMessage, type ProjectMessage } from './project-transfer.js';
 import { UploadedFiles, withUserPaths } from './uploaded-files.js';
+import { buildIgnoreTable, type DeployedEntries, type IgnoreTable } from './uploaded-mounts.js';
 import { parseVariablesField } from './variables-field.js';
 
 export interface UploadToRead extends StackUpload {
@@ -32,10 +36,15 @@ export interface UploadToRead extends StackUpload {
   envFileDialect?: EnvFileDialect;
   /** For an edit: how the stored files were read. */
   original?: Omit<StackFiles, 'files' | 'compose_files'>;
+  deployed?: DeployedEntries;
 }
 
 export interface ValidUpload {
-  specs: StackSpecs;
+  project: ProjectMessage;
+  builds: ServiceBuild[];
+  /** As in `UploadTree`. */
+  top: string;
+  ignoreTable: IgnoreTable;
   env: Map<string, string>;
   /** The uploaded values that the deploy ignores, because the variables stored in the cluster take precedence. */
   localValues: LocalValue[];
@@ -43,8 +52,6 @@ export interface ValidUpload {
   absent: string[];
   mentions: VariableMention[];
   stackFiles: StackFiles | undefined;
-  /** Set for an edit, whose `specs` still lack the deployed project files, images and secrets. */
-  edit?: { project: ProjectMessage; builds: ServiceBuild[] };
 }
 
 export interface UploadReadResult {
@@ -61,6 +68,7 @@ const DIAGNOSTICS_MAX = 100;
 const DIAGNOSTIC_BYTES_MAX = 1_000;
 const MISSING_NAME_MESSAGE = 'the stack has no name: type one, or write "name: NAME" in its file';
 
+/** Throws INVALID_FIELD if a path is both a file and a folder. */
 export function readUpload(upload: UploadToRead): UploadReadResult {
   const files = new UploadedFiles(upload.files, upload.original?.folder);
   const { env, diagnostics: inputErrors } = parseVariablesField(
@@ -81,16 +89,16 @@ export function readUpload(upload: UploadToRead): UploadReadResult {
   const givenName = upload.name || parsedStack?.name;
   const nameProblem = givenName === undefined ? MISSING_NAME_MESSAGE : findNameError(givenName);
   const name = nameProblem === '' ? (givenName ?? '') : '';
+  const mounts = parsedStack ? listMounts(parsedStack.project, files) : [];
   const diagnostics = [
     ...inputErrors,
+    ...(upload.original ? [] : listOutsideMountErrors(mounts)),
     ...(parsedStack ? [...listOmittedValueErrors(parsedStack, env), ...collectDiagnostics(parsedStack, files)] : []),
   ].sort((a, b) => Number(b.severity === 'error') - Number(a.severity === 'error'));
   const isValid = name !== '' && diagnostics.every(({ severity }) => severity !== 'error');
   const specs = parsedStack && isValid ? convertProject(parsedStack.project, name) : undefined;
-  const edit = parsedStack &&
-    specs &&
-    upload.original && { project: toProjectMessage(parsedStack.project), builds: parsedStack.builds };
-  const sizeError = specs && (findSizeError(specs) ?? (edit && findEditSizeError(edit)));
+  const project = parsedStack && specs && toProjectMessage(parsedStack.project);
+  const sizeError = specs && project && (findSizeError(specs) ?? findProjectSizeError(project));
   if (sizeError) diagnostics.unshift(createError(swarmError('PAGE_STACK_TOO_LARGE', { why: sizeError }).message));
   const { used, wanted } = files.report;
   const checked: UploadCheckResult = {
@@ -102,9 +110,10 @@ export function readUpload(upload: UploadToRead): UploadReadResult {
       .map((entry) => ({ ...entry, text: truncateToBytes(withUserPaths(entry.text), DIAGNOSTIC_BYTES_MAX) })),
     more: Math.max(0, diagnostics.length - DIAGNOSTICS_MAX),
     used,
+    mounts: mounts.filter(({ path }) => path.length <= limits.page_path_max).slice(0, limits.page_stack_paths_max),
     wanted: wanted.filter(({ path }) => path.length <= limits.page_path_max).slice(0, limits.page_upload_files_max),
   };
-  if (!parsedStack || !specs || sizeError) return { checked };
+  if (!parsedStack || !project || sizeError) return { checked };
   // The field's variables are left out: they are no shell, and have been compared with the stored ones.
   const localValues = findLocalValues(
     { ...createFileAccess(files), env: {}, ...selectEnvFiles(upload, files) },
@@ -112,11 +121,36 @@ export function readUpload(upload: UploadToRead): UploadReadResult {
   );
   const absent = listAbsentSources(parsedStack.project.source.uses);
   const mentions = listVariableMentions(parsedStack.project.source);
+  const top = files.folder;
+  const ignoreTable = buildIgnoreTable(
+    { ...upload, top, projectFolder: project.source.folder, deployed: upload.deployed ?? new Map() },
+    mounts.map(({ path }) => files.toVirtualPath(path)),
+  );
+  const { builds, captureFiles } = parsedStack;
   return {
     checked,
-    ready: { specs, env, localValues, absent, mentions, stackFiles: parsedStack.captureFiles(), ...(edit && { edit }) },
+    ready: { project, builds, top, ignoreTable, env, localValues, absent, mentions, stackFiles: captureFiles() },
   };
 }
+
+/** A folder of `x-folder` is sent whole, although services may mount only parts of it. */
+const listMounts = (project: Project, files: UploadedFiles): UploadCheckResult['mounts'] =>
+  [
+    ...listMountedPaths(project).map(({ source, uses }) => [source, uses.some((use) => use.isWritable)] as const),
+    ...getDeclaredFolders(project)
+      .keys()
+      .map((source) => [source, true] as const),
+  ].map(([source, isWritable]) => ({ path: files.toUserPath(source), isWritable }));
+
+/** Tasks would get an empty folder, although the user has the files. */
+const listOutsideMountErrors = (mounts: UploadCheckResult['mounts']): UploadDiagnostic[] =>
+  mounts
+    .filter(({ path }) => !isWithin(path, '.'))
+    .map(({ path }) =>
+      createError(
+        `the mount ${path} is outside the folder of the Compose file, where a browser cannot read. Move it into that folder, or use "swarm stack deploy"`,
+      ),
+    );
 
 const createError = (text: string): UploadDiagnostic => ({ severity: 'error', text });
 
@@ -129,7 +163,7 @@ const selectEnvFiles = ({ original }: Pick<UploadToRead, 'original'>, files: Upl
   original?.ignores_env_file ? { envFiles: original.env_files.filter((path) => files.has(path)) } : {};
 
 function parseUploadedStack(
-  { name, stored, envFileDialect, original }: UploadToRead,
+  { name, stored, envFileDialect, original, isCheckout }: UploadToRead,
   composeFiles: StackFile[],
   files: UploadedFiles,
   env: Map<string, string>,
@@ -146,11 +180,12 @@ function parseUploadedStack(
     ...(envFileDialect && { envFileDialect }),
     toDeploy: true,
     isUploaded: true,
+    isRemote: isCheckout === true,
     ...(original && {
       ...selectEnvFiles({ original }, files),
       profiles: original.profiles,
       toBuild: original.builds_images,
-      isRemote: original.is_remote,
+      isRemote: original.is_remote || (isCheckout === true && original.is_uploaded),
       isUploaded: original.is_uploaded,
       omittedContents: original.omitted_contents,
     }),
@@ -224,11 +259,11 @@ function findSizeError({ services, networks, secrets, configs }: StackSpecs): st
     : undefined;
 }
 
-/** The server itself converts an edit again, and must not be kept busy by that. */
-function findEditSizeError(edit: NonNullable<ValidUpload['edit']>): string | undefined {
+/** The server itself converts the project again, and must not be kept busy by that. */
+function findProjectSizeError(project: ProjectMessage): string | undefined {
   const { page_stack_paths_max: maxPaths, page_message_bytes_max: maxBytes } = limits;
-  if (edit.project.source.projectPaths.size > maxPaths) return `it mounts more than ${maxPaths} paths of the project`;
-  return serialize(edit).length > maxBytes ? `its files expand to more than ${maxBytes} bytes` : undefined;
+  if (project.source.projectPaths.size > maxPaths) return `it mounts more than ${maxPaths} paths of the project`;
+  return serialize(project).length > maxBytes ? `its files expand to more than ${maxBytes} bytes` : undefined;
 }
 
 const countReplicas = (mode: StackSpecs['services'][number]['mode']): number =>

@@ -24,13 +24,16 @@ export class UploadedFiles {
   /** The missing files that were looked up: whether each is required, by path. */
   readonly #missing = new Map<string, boolean>();
 
-  readonly #folder: string;
+  /** The absolute path at which the upload's paths start. */
+  readonly folder: string;
 
   /** `folder` is where the files of an edited stack once were, so that their absolute paths stay the same. */
   constructor(files: StackUpload['files'], folder = VIRTUAL_FOLDER) {
-    this.#folder = folder;
+    this.folder = folder;
     this.#files = new Map(
-      files.map(({ path, data }) => [this.toVirtualPath(path), { path, bytes: Buffer.from(data, 'base64') }]),
+      files
+        .filter(({ isStub }) => !isStub)
+        .map(({ path, data }) => [this.toVirtualPath(path), { path, bytes: Buffer.from(data, 'base64') }]),
     );
   }
 
@@ -41,7 +44,7 @@ export class UploadedFiles {
 
   has(path: string): boolean {
     const exists = this.#files.has(this.toVirtualPath(path));
-    if (!exists && !this.#missing.has(this.#toUserPath(path))) this.#missing.set(this.#toUserPath(path), false);
+    if (!exists && !this.#missing.has(this.toUserPath(path))) this.#missing.set(this.toUserPath(path), false);
     return exists;
   }
 
@@ -52,15 +55,15 @@ export class UploadedFiles {
       this.#used.add(file.path);
       return file.bytes;
     }
-    this.#missing.set(this.#toUserPath(path), true);
-    throw swarmError('FILE_UNREADABLE', { path: this.#toUserPath(path), detail: 'it is not among the files: add it' });
+    this.#missing.set(this.toUserPath(path), true);
+    throw swarmError('FILE_UNREADABLE', { path: this.toUserPath(path), detail: 'it is not among the files: add it' });
   }
 
   /** Throws FILE_UNREADABLE. */
   readText(path: string): string {
     const decoded = decodeText(this.readBytes(path));
     if ('text' in decoded) return decoded.text;
-    throw swarmError('FILE_UNREADABLE', { path: this.#toUserPath(path), detail: decoded.error });
+    throw swarmError('FILE_UNREADABLE', { path: this.toUserPath(path), detail: decoded.error });
   }
 
   /**
@@ -77,11 +80,11 @@ export class UploadedFiles {
 
   /** Returns the absolute path under which the loader sees a file. */
   toVirtualPath(path: string): string {
-    return resolve(this.#folder, path);
+    return resolve(this.folder, path);
   }
 
-  #toUserPath(path: string): string {
-    return toPortablePath(this.#folder, this.toVirtualPath(path));
+  toUserPath(path: string): string {
+    return toPortablePath(this.folder, this.toVirtualPath(path)) || '.';
   }
 }
 

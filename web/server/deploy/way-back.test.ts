@@ -81,13 +81,15 @@ test('way back: a script needs --yes, and gets the replaced edit from its revisi
   assert.match(await stack('export --patch shop 9', 1), /revision 9/);
 });
 
-test('way back: files that no checkout has preceded have no patch, but are asked about and exported', async (t) => {
-  const { checkout, open, deploy } = await startEditor(t);
+test('way back: files that no checkout has preceded have a patch since their upload, and are asked about', async (t) => {
+  const { checkout, open, deploy, tab } = await startEditor(t);
   const compose = 'services: {web: {image: "web:1", pull_policy: never, command: one}}';
   const { stack, read } = checkout({ 'compose.yaml': compose });
   await deploy(uploadOf({ 'compose.yml': compose }));
   await deploy(edit(await open(), 'one', 'two'));
-  assert.match(await stack('export --patch shop', 1), /there is no patch/);
+  const { text, warnings } = await tab.ask('deploy.patch', await open());
+  assert.match(text, /^-.*command: one[^]*^\+.*command: two/m);
+  assert.deepEqual([warnings, await stack('export --patch shop')], [[], text]);
   assert.match(await stack('deploy shop', 130, terminal('n')), /run "swarm stack export -o FOLDER shop 2"/);
   await stack('export -o out shop 2');
   assert.equal(read('out/compose.yml'), compose.replace('one', 'two'));
