@@ -4,8 +4,8 @@
  * "plan" lists what the deploy would change, and a revision is a stored version of the stack.
  */
 import './deploy.css';
-import type { Signal } from '@preact/signals';
-import { ArrowRight, FileDiff, FileLock } from 'lucide-preact';
+import { batch } from '@preact/signals';
+import { ArrowRight, Download, FileDiff, FileLock } from 'lucide-preact';
 import type { Ref } from 'preact';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { formatShortList } from '../../../lib/short-list.js';
@@ -13,22 +13,26 @@ import { HIDDEN } from '../../../lib/hidden.js';
 import type { StackUpload, UploadDiagnostic } from '../../protocol/deploy.js';
 import { getQueryParam } from '../router.js';
 import { services } from '../link/cluster.js';
+import { openCall } from '../link/connection.js';
 import { Button } from '../ui/button.js';
+import { download } from '../ui/download.js';
 import { Card, FormField, View } from '../ui/layout.js';
 import { lazy } from '../ui/lazy.js';
 import { EmptyState } from '../ui/states.js';
 import { Notice } from '../ui/status.js';
 import { Sentence } from '../ui/text.js';
 import { formatSize, toSentenceCase } from '../ui/format.js';
+import { DiscardDialog } from './discard.js';
+import { withSubmission } from './draft-state.js';
 import * as draft from './draft.js';
 import { FileList } from './file-list.js';
-import { withText } from './files.js';
+import { fromBase64, withText } from './files.js';
 import { readDroppedItems } from './folder.js';
-import { addMissingFiles, importFiles } from './import-files.js';
+import { completeDraft, importFiles } from './import-files.js';
 import { DiagnosticList } from './diagnostics.js';
 import { PatchDialog } from './patch.js';
 import { DeployDialog, type DeployDialogProps } from './run.js';
-import { FollowNotice, StoredFilesLoader } from './stored-files.js';
+import { FailedDeployNotice, FollowNotice, StoredFilesLoader } from './stored-files.js';
 
 const Editor = lazy(async () => (await import('./editor.js')).Editor);
 
@@ -47,32 +51,31 @@ export function DeployView() {
   const [openDialog, setOpenDialog] = useState<Omit<DeployDialogProps, 'onClose'>>();
   const [patchUpload, setPatchUpload] = useState<StackUpload>();
   const variablesField = useRef<HTMLTextAreaElement>(null);
-  const isDragOver = useFileDrop(openDialog === undefined && patchUpload === undefined);
+  const isDragOver = useFileDrop(!openDialog && !patchUpload && !draft.pendingDiscard.value);
   const stackParam = getQueryParam('stack');
   // Before the first paint, so that the draft of another stack is never shown.
   useLayoutEffect(() => draft.open(stackParam), [stackParam]);
-  /** Counts the clicks on "Start over", each of which loads the stored files again. */
-  const [restarts, setRestarts] = useState(0);
-  const startOver = (): void => {
-    draft.clear();
-    setRestarts(restarts + 1);
-  };
-  const isEdit = draft.base.value !== undefined;
-  const { edited } = draft.origin.value;
-  useEffect(() => draft.checkOnChange(addMissingFiles), []);
+  const { base, origin } = draft.current.value;
+  const isEdit = base !== undefined;
+  const { edited } = origin;
+  useEffect(() => draft.checkOnChange(completeDraft), []);
 
   const showPlan = (): void => {
     const stack = draft.lastCheck.value?.checked?.name;
     if (!stack || !draft.isReady.value) return;
-    const options = {
-      prune: draft.prune.value,
-      rollbackOnFailure: draft.rollbackOnFailure.value,
-      skipBackup: draft.skipBackup.value,
-    };
-    setOpenDialog({ stack, deployment: { upload: draft.buildUpload(), ...options } });
+    const { content } = draft.current.value;
+    setOpenDialog({
+      stack,
+      deployment: { upload: draft.buildUpload(), ...draft.options.value },
+      onSubmitted: (result) =>
+        batch(() => {
+          draft.update((old) => withSubmission(old, content, result), stackParam);
+          draft.deployCount.value++;
+        }),
+    });
   };
   const addVariable = (name: string): void => {
-    draft.variables.value = `${draft.variables.value.replace(/([^\n])$/, '$1\n')}${name}=`;
+    draft.edit({ variables: `${draft.variables.value.replace(/([^\n])$/, '$1\n')}${name}=` });
     variablesField.current?.focus();
   };
   return (
@@ -81,9 +84,18 @@ export function DeployView() {
       subtitle={`${isEdit ? 'Built images and secrets stay as they are deployed. ' : ''}Nothing changes until you have seen the plan.`}
       actions={
         <>
-          {(isEdit ? draft.hasChanges.value : !draft.isEmpty.value) && (
-            <Button variant="quiet" onClick={startOver}>
+          {(isEdit ? draft.status.value !== 'saved' : !draft.isEmpty.value) && (
+            <Button variant="quiet" onClick={draft.startOver}>
               Start over
+            </Button>
+          )}
+          {!draft.isEmpty.value && (
+            <Button
+              icon={Download}
+              disabled={draft.files.value.every(({ isCompose }) => !isCompose)}
+              onClick={downloadFiles}
+            >
+              Download the files
             </Button>
           )}
           {isEdit && (
@@ -97,12 +109,12 @@ export function DeployView() {
         </>
       }
     >
-      {stackParam && <StoredFilesLoader key={`${stackParam} ${restarts}`} stack={stackParam} />}
+      {stackParam && <StoredFilesLoader key={stackParam} stack={stackParam} />}
+      <FailedDeployNotice />
       {isEdit && <FollowNotice stack={draft.name.value} />}
       {edited.length > 0 && (
         <Notice tone="idle">
-          Edited here since the last deploy from a checkout: {formatShortList(edited)}. <strong>Patch</strong> brings
-          that into yours.
+          Edited here: {formatShortList(edited)}. <strong>Patch</strong> brings that into your checkout.
         </Notice>
       )}
       {draft.importError.value && (
@@ -124,8 +136,17 @@ export function DeployView() {
       </div>
       {openDialog && <DeployDialog {...openDialog} onClose={() => setOpenDialog(undefined)} />}
       {patchUpload && <PatchDialog upload={patchUpload} onClose={() => setPatchUpload(undefined)} />}
+      <DiscardDialog />
     </View>
   );
+}
+
+function downloadFiles(): void {
+  const name = draft.lastCheck.value?.checked?.name || draft.name.value || 'stack';
+  openCall('deploy.archive', draft.buildUpload(), {
+    onItem: ({ data }) => download(`${name}.tar.gz`, fromBase64(data)),
+    onEnd: (failure) => failure && (draft.importError.value = failure.message),
+  });
 }
 
 /**
@@ -154,10 +175,8 @@ function useFileDrop(isEnabled: boolean): boolean {
     on('drop', (data) => {
       setDragOver(false);
       if (!isEnabled) return;
-      readDroppedItems(data).then(
-        ({ files, folders }) => importFiles(files, folders),
-        () => (draft.importError.value = 'the browser cannot read this folder'),
-      );
+      const { files, folders } = readDroppedItems(data);
+      void importFiles(files, folders);
     });
     return () => listeners.abort();
   }, [isEnabled]);
@@ -174,15 +193,15 @@ function EditorPane({ onSubmit }: { onSubmit: () => void }) {
           <bdi>{path}</bdi>
         </h2>
         {draft.isEmpty.value ? (
-          <Button variant="quiet" onClick={() => draft.replaceFile(file, withText(file, EXAMPLE))}>
+          <Button variant="quiet" onClick={() => draft.putFile(withText(file, EXAMPLE))}>
             Begin with an example
           </Button>
-        ) : draft.origin.value.mounted.includes(path) ? null : (
+        ) : !isCompose && draft.isMounted(path) ? null : (
           <label class="deploy-check small">
             <input
               type="checkbox"
               checked={isCompose}
-              onChange={() => draft.replaceFile(file, { ...file, isCompose: !isCompose })}
+              onChange={() => draft.putFile({ ...file, isCompose: !isCompose })}
             />
             Compose file
           </label>
@@ -191,19 +210,19 @@ function EditorPane({ onSubmit }: { onSubmit: () => void }) {
       <div class="deploy-text">
         {'text' in content ? (
           <Editor
-            key={path}
+            key={`${draft.openStack.value} ${path}`}
             path={path}
             text={content.text}
             diagnostics={
               draft.isChecking.value ? undefined : (draft.lastCheck.value?.checked?.remarks ?? NO_DIAGNOSTICS)
             }
             jumpTarget={draft.editorTarget.value.place}
-            onText={(text) => draft.replaceFile(file, withText(file, text))}
+            onText={(text) => draft.putFile(withText(file, text))}
             onSubmit={onSubmit}
           />
         ) : (
           <EmptyState icon={FileLock} title={toSentenceCase(content.error)}>
-            <p>A secret or config gets its {formatSize(bytes.length)} as they are.</p>
+            <p>Its {formatSize(bytes.length)} are sent as they are.</p>
           </EmptyState>
         )}
       </div>
@@ -226,12 +245,12 @@ function StackSettings({ variablesField }: { variablesField: Ref<HTMLTextAreaEle
         <FormField label="Name" hint={name ? nameHint : toSentenceCase(nameProblem) || 'Or write "name:" in the file.'}>
           <input
             value={draft.name.value}
-            readOnly={draft.base.value !== undefined}
+            readOnly={draft.current.value.base !== undefined}
             placeholder={name}
             autocomplete="off"
             autocapitalize="off"
             spellcheck={false}
-            onInput={({ currentTarget }) => (draft.name.value = currentTarget.value)}
+            onInput={({ currentTarget }) => draft.edit({ name: currentTarget.value })}
           />
         </FormField>
         <FormField
@@ -247,16 +266,16 @@ function StackSettings({ variablesField }: { variablesField: Ref<HTMLTextAreaEle
             autocomplete="off"
             autocapitalize="off"
             spellcheck={false}
-            onInput={({ currentTarget }) => (draft.variables.value = currentTarget.value)}
+            onInput={({ currentTarget }) => draft.edit({ variables: currentTarget.value })}
           />
         </FormField>
-        <OptionCheckbox value={draft.rollbackOnFailure} title="Roll back on failure">
+        <OptionCheckbox option="rollbackOnFailure" title="Roll back on failure">
           Return to the last good revision.
         </OptionCheckbox>
-        <OptionCheckbox value={draft.skipBackup} title="No backup">
+        <OptionCheckbox option="skipBackup" title="No backup">
           Upgrade an app without storing a backup set first.
         </OptionCheckbox>
-        <OptionCheckbox value={draft.prune} title="Prune">
+        <OptionCheckbox option="prune" title="Prune">
           Remove the services, secrets and configs that are no longer in the files.
         </OptionCheckbox>
       </div>
@@ -264,12 +283,20 @@ function StackSettings({ variablesField }: { variablesField: Ref<HTMLTextAreaEle
   );
 }
 
-const OptionCheckbox = ({ value, title, children }: { value: Signal<boolean>; title: string; children: string }) => (
+const OptionCheckbox = ({
+  option,
+  title,
+  children,
+}: {
+  option: keyof draft.DraftOptions;
+  title: string;
+  children: string;
+}) => (
   <label class="deploy-option small">
     <input
       type="checkbox"
-      checked={value.value}
-      onChange={({ currentTarget }) => (value.value = currentTarget.checked)}
+      checked={draft.options.value[option]}
+      onChange={({ currentTarget }) => draft.setOptions({ [option]: currentTarget.checked })}
     />
     <strong>{title}</strong>
     <span class="soft">{children}</span>

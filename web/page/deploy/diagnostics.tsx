@@ -14,7 +14,7 @@ import { formatCount } from '../ui/format.js';
 import * as draft from './draft.js';
 
 export function DiagnosticList({ onVariable }: { onVariable: (name: string) => void }) {
-  const { checked, failure = draft.inputError.value } = draft.lastCheck.value ?? {};
+  const { checked, failure = draft.isChecking.value ? '' : draft.localError.value } = draft.lastCheck.value ?? {};
   const diagnostics: UploadDiagnostic[] =
     failure === '' ? (checked?.remarks ?? []) : [{ severity: 'error', text: failure }];
   return (

@@ -1,79 +1,114 @@
 /**
  * The draft of a deploy: the files, variables and options that the user has entered. It survives navigation to other
  * views, but is kept only in the tab's memory, since it may contain secrets. Each stack has its own draft, and so has
- * the form for a new stack: otherwise one stack's name and options would apply to the files of another.
+ * the form for a new stack: otherwise one stack's name and options would apply to the files of another. draft-state.ts
+ * has the rules.
  */
-import { batch, computed, effect, signal, type Signal } from '@preact/signals';
+import { batch, computed, effect, signal } from '@preact/signals';
 import type { Cancel, Millis } from '../../../lib/clock.js';
-import type { EditableStack, UploadCheckResult, UploadLocation, StackUpload } from '../../protocol/deploy.js';
+import { isWithin } from '../../../lib/relative-paths.js';
+import type { StackUpload, UploadCheckResult, UploadLocation } from '../../protocol/deploy.js';
 import { followCall } from '../link/calls.js';
 import { hasRole } from '../link/connection.js';
 import { clock } from '../link/time.js';
 import {
-  createDraftFile,
-  fromBase64,
-  toBase64,
-  BLANK_FILE,
-  isBlank,
-  findUploadLimitError,
-  withExpectedPaths,
-  type DraftFile,
-} from './files.js';
-import type { LocalFolder } from './folder.js';
+  createDraft,
+  getDraftStatus,
+  listDiscardedEdits,
+  withFiles,
+  withOutcome,
+  withoutChanges,
+  type Draft,
+  type DraftContent,
+} from './draft-state.js';
+import { BLANK_FILE, findUploadLimitError, isBlank, measureFile, toUploadedFile, type DraftFile } from './files.js';
+import { NO_MOUNTED_FILES, type MountedFiles } from './mounted-files.js';
 
 const CHECK_DEBOUNCE_MS: Millis = 350;
+const NO_OPTIONS = { prune: false, rollbackOnFailure: false, skipBackup: false };
+export type DraftOptions = typeof NO_OPTIONS;
 
-const NO_ORIGIN = { mounted: [], omittedMounts: [], hostMounts: [], edited: [] };
+/** The stack whose draft is open. "" for the form of a new stack. */
+export const openStack = signal('');
+const drafts = signal<ReadonlyMap<string, Draft>>(new Map());
+const optionsByStack = signal<ReadonlyMap<string, DraftOptions>>(new Map());
 
-export const files = signal<readonly DraftFile[]>([BLANK_FILE]);
-export const name = signal('');
-export const variables = signal('');
-/** The id of the stored files that the draft is an edit of. Undefined if the user has brought the files. */
-export const base = signal<string | undefined>(undefined);
-/** What the stored files that the draft is an edit of say about the stack's mounts and earlier edits. */
-export const origin = signal<Omit<EditableStack, 'upload'>>(NO_ORIGIN);
-export const prune = signal(false);
-export const rollbackOnFailure = signal(false);
-export const skipBackup = signal(false);
-/** The folders that are searched for files that the Compose files refer to. */
-export const folders = signal<readonly LocalFolder[]>([]);
+/** Counts the deploys from this tab. One that needs no revision changes the stored files too. */
+export const deployCount = signal(0);
+
+export const current = computed(() => drafts.value.get(openStack.value) ?? createDraft(openStack.value));
+export const status = computed(() => getDraftStatus(current.value));
+export const files = computed(() => current.value.content.files);
+export const name = computed(() => current.value.content.name);
+export const variables = computed(() => current.value.content.variables);
+const folders = computed(() => current.value.content.folders);
+const isEdit = computed(() => current.value.base !== undefined);
+export const options = computed(() => optionsByStack.value.get(openStack.value) ?? NO_OPTIONS);
+
+/** What the draft's folders have for the stack's mounts. It is read after a check, which names them. */
+export const mounted = signal<MountedFiles>(NO_MOUNTED_FILES);
+/** The mounted files that the user has neither edited nor removed. */
+export const folderFiles = computed(() => {
+  const { content } = current.value;
+  const taken = new Set([...content.deleted, ...content.files.map(({ path }) => path)]);
+  return mounted.value.sources === content.folders ? mounted.value.files.filter(({ path }) => !taken.has(path)) : [];
+});
 /** Why the files that the user last dropped or picked were not added. "" if they were. */
 export const importError = signal('');
+/** A change that waits for the user's consent, since it discards these edits. */
+export const pendingDiscard = signal<{ edits: string[]; apply: () => void } | undefined>(undefined);
 
 /** The file that is open in the editor, and the location in it that the user has jumped to. */
 export const editorTarget = signal<{ path: string; place?: UploadLocation }>({ path: '' });
 export const openFile = computed(
-  () => files.value.find(({ path }) => path === editorTarget.value.path) ?? files.value[0] ?? BLANK_FILE,
+  () =>
+    [...files.value, ...folderFiles.value].find(({ path }) => path === editorTarget.value.path) ??
+    files.value[0] ??
+    BLANK_FILE,
 );
 
 export const isEmpty = computed(() => files.value.every(isBlank));
 
 /** Why the draft cannot be sent to the server for a check. "" if it can. */
-export const inputError = computed(() => {
+const inputError = computed(() => {
   if (isEmpty.value) return '';
   if (!files.value.some((file) => file.isCompose && !isBlank(file)))
     return 'a Compose file is missing: paste or add one';
-  return findUploadLimitError(files.value.map(({ bytes }) => bytes.length));
+  return findUploadLimitError(files.value.map(measureFile));
 });
 
-/** Identifies the draft's current content. It is recomputed on every keystroke, so it holds no encoded files. */
-const version = computed(() => ({ files: files.value, variables: variables.value, name: name.value }));
-
-/** The content that the managers have too, so that nothing is lost if the draft is replaced. */
-const savedContent = signal<{ files: readonly DraftFile[]; variables: string } | undefined>(undefined);
-export const hasChanges = computed(
+/** Why the draft cannot be deployed, whatever the server says about it. "" if it can. */
+export const localError = computed(
   () =>
-    !isEmpty.value && (files.value !== savedContent.value?.files || variables.value !== savedContent.value.variables),
+    inputError.value ||
+    (mounted.value.sources === folders.value && mounted.value.error) ||
+    findUploadLimitError([...files.value, ...folderFiles.value].map(measureFile)),
 );
 
-export function buildUpload(): StackUpload {
-  const baseId = base.peek();
+/** Identifies what a check depends on. It is recomputed on every keystroke, so it holds no encoded files. */
+const version = computed(() => [files.value, variables.value, name.value, folders.value, isEdit.value]);
+
+/** Leaves out the files that only tasks read, since it is sent after each keystroke. */
+function buildUploadToCheck(): StackUpload {
+  const { content, base } = current.peek();
   return {
-    files: files.peek().map(({ path, bytes }) => ({ path, data: toBase64(bytes) })),
-    compose: files.peek().flatMap(({ path, isCompose }) => (isCompose ? [path] : [])),
-    variables: variables.peek(),
-    name: name.peek(),
-    ...(baseId !== undefined && { base: baseId }),
+    files: content.files.map(toUploadedFile),
+    compose: content.files.flatMap(({ path, isCompose }) => (isCompose ? [path] : [])),
+    variables: content.variables,
+    name: content.name,
+    ...(content.checkout && { isCheckout: true }),
+    ...(base !== undefined && { base, deleted: [...content.deleted] }),
+  };
+}
+
+export function buildUpload(): StackUpload {
+  const upload = buildUploadToCheck();
+  if (mounted.peek().sources !== folders.peek()) return upload;
+  const { hiddenFiles, folderPaths } = mounted.peek();
+  return {
+    ...upload,
+    files: [...hiddenFiles, ...folderFiles.peek()].map(toUploadedFile).concat(upload.files),
+    folders: [...folderPaths],
   };
 }
 
@@ -90,27 +125,35 @@ export const isChecking = computed(
 /** Whether the current draft has been checked, has a stack name and no errors, and so can be deployed. */
 export const isReady = computed(() => {
   const { of: checkedVersion, checked } = lastCheck.value ?? {};
-  return (
-    checkedVersion === version.value && !!checked?.name && checked.remarks.every(({ severity }) => severity !== 'error')
-  );
+  const isValid = !!checked?.name && checked.remarks.every(({ severity }) => severity !== 'error');
+  return checkedVersion === version.value && isValid && localError.value === '';
 });
 
+/** Whether only tasks read the file. */
+export function isMounted(path: string): boolean {
+  const { used = [], mounts = [] } = lastCheck.value?.checked ?? {};
+  const isInMount = current.value.origin.mounted.includes(path) || mounts.some((mount) => isWithin(path, mount.path));
+  return isInMount && !used.includes(path);
+}
+
 /**
- * Asks the server to check the draft after each change, including a change of `folders`. `addMissingFiles` adds the
- * missing files that it can find.
+ * Asks the server to check the draft after each change. `complete` adds the files that the result calls for, as long as
+ * the draft `isCurrent`.
  */
-export function checkOnChange(addMissingFiles: (checked: UploadCheckResult) => Promise<void>): Cancel {
+export function checkOnChange(
+  complete: (checked: UploadCheckResult, isCurrent: () => boolean) => Promise<void>,
+): Cancel {
   return effect(() => {
-    const [checkedVersion] = [version.value, folders.value];
+    const checkedVersion = version.value;
     if (isEmpty.value || inputError.value !== '') return void (lastCheck.value = undefined);
+    const isCurrent = (): boolean => checkedVersion === version.peek();
     let cancel = clock.after(CHECK_DEBOUNCE_MS, () => {
       const handleResult = async (checked: UploadCheckResult): Promise<void> => {
-        files.value = withExpectedPaths(files.value, { ...checked, used: [...checked.used, ...origin.value.mounted] });
-        if (checkedVersion === version.value) await addMissingFiles(checked);
+        await complete(checked, isCurrent);
         // If files were added in the meantime, the result is already outdated and is not shown.
-        if (checkedVersion === version.value) lastCheck.value = { of: checkedVersion, checked };
+        if (isCurrent()) lastCheck.value = { of: checkedVersion, checked };
       };
-      cancel = followCall('deploy.check', buildUpload, {
+      cancel = followCall('deploy.check', buildUploadToCheck, {
         onItem: (checked) => void handleResult(checked),
         onEnd: (failure) => failure && (lastCheck.value = { of: checkedVersion, failure: failure.message }),
       });
@@ -119,100 +162,96 @@ export function checkOnChange(addMissingFiles: (checked: UploadCheckResult) => P
   });
 }
 
-export function replaceFile(old: DraftFile, next: DraftFile): void {
-  files.value = files.value.map((file) => (file.path === old.path ? next : file));
+/** Changes the draft of a stack, by default the open one. */
+export function update(change: (draft: Draft) => Draft, stack = openStack.peek()): void {
+  drafts.value = new Map(drafts.peek()).set(stack, change(drafts.peek().get(stack) ?? createDraft(stack)));
+}
+
+/** Like `update`, but asks first if the change discards what the user has typed. */
+export function replace(change: (draft: Draft) => Draft): void {
+  const [draft, stack] = [current.peek(), openStack.peek()];
+  const edits = listDiscardedEdits(draft, change(draft).content);
+  const apply = (): void => update(change, stack);
+  if (edits.length === 0) apply();
+  else pendingDiscard.value = { edits, apply };
+}
+
+export const edit = (fields: Partial<DraftContent>): void =>
+  update((draft) => ({ ...draft, content: { ...draft.content, ...fields } }));
+
+export const setFiles = (next: readonly DraftFile[]): void =>
+  update((draft) => ({ ...draft, content: withFiles(draft, next) }));
+
+/** Replaces the file of the same path, or adds it. */
+export function putFile(next: DraftFile): void {
+  const index = files.peek().findIndex(({ path }) => path === next.path);
+  setFiles(index < 0 ? [...files.peek(), next] : files.peek().with(index, next));
 }
 
 export function removeFile({ path }: DraftFile): void {
-  const remaining = files.value.filter((file) => file.path !== path);
-  files.value = remaining.length > 0 ? remaining : [BLANK_FILE];
-}
-
-/** Replaces the draft with the stored files of a stack. */
-export function load({ upload, ...details }: EditableStack): void {
-  batch(() => {
-    clear();
-    files.value = upload.files.map(({ path, data }) =>
-      createDraftFile(path, fromBase64(data), upload.compose.includes(path)),
-    );
-    variables.value = upload.variables;
-    name.value = upload.name;
-    base.value = upload.base;
-    origin.value = details;
-    editorTarget.value = { path: '' };
-    savedContent.value = { files: files.value, variables: variables.value };
+  replace((draft) => {
+    const { content } = draft;
+    const remaining = content.files.filter((file) => file.path !== path);
+    const deleted = [...new Set([...content.deleted, path])];
+    return { ...draft, content: { ...content, files: remaining.length > 0 ? remaining : [BLANK_FILE], deleted } };
   });
 }
 
-/**
- * Notes that a deploy has stored the draft under this id, so that the next edit starts from there. If the deploy may
- * roll back, the draft still counts as changed, since the earlier files would otherwise replace it unasked.
- */
-export function markStored(stack: string, id: string, { mayRollBack }: { mayRollBack: boolean }): void {
-  openStack = stack;
-  if (id === '') return;
-  if (base.value !== undefined) base.value = id;
-  if (!mayRollBack) savedContent.value = { files: files.value, variables: variables.value };
+export function setOptions(next: Partial<DraftOptions>): void {
+  optionsByStack.value = new Map(optionsByStack.peek()).set(openStack.peek(), { ...options.peek(), ...next });
 }
 
-export function clear(): void {
-  batch(() => {
-    files.value = [BLANK_FILE];
-    folders.value = [];
-    origin.value = NO_ORIGIN;
-    name.value = variables.value = importError.value = '';
-    prune.value = rollbackOnFailure.value = skipBackup.value = false;
-    base.value = savedContent.value = lastCheck.value = undefined;
-  });
+export function startOver(): void {
+  importError.value = '';
+  replace((draft) => withoutChanges(draft, openStack.peek()));
 }
-
-/** The stack whose draft is open. "" for the form of a new stack. */
-let openStack = '';
-/** The other drafts that have changes, by their stacks. Each is a function that makes it the open draft again. */
-const closedDrafts = signal<ReadonlyMap<string, () => void>>(new Map());
 
 /** Opens the draft of a stack, or with "" that of a new stack. It is empty unless the user has left changes in it. */
 export function open(stack: string): void {
-  const drafts = new Map(closedDrafts.value);
-  if (hasChanges.value) drafts.set(openStack, captureDraft());
+  const kept = new Map([...drafts.peek()].filter(([, draft]) => getDraftStatus(draft) !== 'saved'));
   batch(() => {
-    clear();
-    drafts.get(stack)?.();
-    drafts.delete(stack);
-    closedDrafts.value = drafts;
+    drafts.value = kept;
+    optionsByStack.value = new Map([...optionsByStack.peek()].filter(([key]) => kept.has(key)));
+    if (stack !== openStack.peek()) editorTarget.value = { path: '' };
+    openStack.value = stack;
+    importError.value = '';
+    lastCheck.value = pendingDiscard.value = undefined;
   });
-  openStack = stack;
 }
 
-function captureDraft(): () => void {
-  const fields: Signal<unknown>[] = [
-    files,
-    folders,
-    origin,
-    name,
-    variables,
-    prune,
-    rollbackOnFailure,
-    skipBackup,
-    base,
-    savedContent,
-    editorTarget,
-  ];
-  const values = fields.map((field) => field.value);
-  return () => fields.forEach((field, index) => (field.value = values[index]));
-}
+/** The drafts whose deploys are under way, with their stacks. It is text, so that typing does not change it. */
+const awaitedDeploys = computed(() =>
+  JSON.stringify(
+    [...drafts.value].flatMap(([key, { submission }]) =>
+      submission?.hasFailed === false ? [[key, submission.stack, submission.revision]] : [],
+    ),
+  ),
+);
+
+// A deploy goes on when its dialog closes, and so does the wait for its outcome.
+effect(() => {
+  const cancels = (JSON.parse(awaitedDeploys.value) as [key: string, stack: string][]).map(([key, stack]) =>
+    followCall('stack.revisions', () => ({ stack }), {
+      onItem: ({ revisions }) => update((draft) => withOutcome(draft, revisions), key),
+      onEnd: () => undefined,
+    }),
+  );
+  return () => cancels.forEach((cancel) => cancel());
+});
 
 // Clear the drafts when the user loses the role `deploy`, as on sign-out, so that the next user of this tab cannot see
 // them.
 effect(() => {
   if (hasRole('deploy')) return;
-  clear();
-  closedDrafts.value = new Map();
+  drafts.value = new Map();
+  mounted.value = NO_MOUNTED_FILES;
+  lastCheck.value = pendingDiscard.value = undefined;
 });
 
-// The draft is only in memory, so have the browser ask before a reload discards it.
+// The drafts are only in memory, so have the browser ask before a reload discards them.
+const hasUnsavedDraft = computed(() => [...drafts.value.values()].some((draft) => getDraftStatus(draft) === 'unsaved'));
 effect(() => {
-  if (!hasChanges.value && closedDrafts.value.size === 0) return undefined;
+  if (!hasUnsavedDraft.value) return undefined;
   const warn = (event: BeforeUnloadEvent): void => event.preventDefault();
   addEventListener('beforeunload', warn);
   return () => removeEventListener('beforeunload', warn);

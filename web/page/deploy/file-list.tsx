@@ -3,30 +3,62 @@
  * that are still missing. The server's last check of the draft reports the missing files as `wanted`, and the files
  * that it has read as `used`.
  */
-import { ArrowUp, File as FileIcon, FileCode, FileQuestionMark, FolderOpen, Plus, X } from 'lucide-preact';
+import {
+  ArrowUp,
+  File as FileIcon,
+  FileCode,
+  FilePlus,
+  FileQuestionMark,
+  Folder,
+  FolderOpen,
+  Plus,
+  X,
+} from 'lucide-preact';
+import { useState } from 'preact/hooks';
+import { webUiLimits } from '../../../lib/limits/web-ui.js';
+import { isWithin } from '../../../lib/relative-paths.js';
 import { formatShortList } from '../../../lib/short-list.js';
 import { Button } from '../ui/button.js';
+import { formatCount } from '../ui/format.js';
 import { Card } from '../ui/layout.js';
 import { Tag } from '../ui/status.js';
-import { Sentence } from '../ui/text.js';
 import { FilePicker } from './file-picker.js';
 import * as draft from './draft.js';
-import { withFileMovedUp, type DraftFile } from './files.js';
+import { createDraftFile, withFileMovedUp, type DraftFile } from './files.js';
 import { createPickedFolder } from './folder.js';
-import { importFiles, importFileAs } from './import-files.js';
+import { importFiles, importFileAs, listUnusedFolders } from './import-files.js';
 
 export function FileList() {
   const draftFiles = draft.files.value;
-  const { omittedMounts, hostMounts } = draft.origin.value;
+  const { origin, content } = draft.current.value;
+  const { hostMounts } = origin;
+  const { folderPaths, mounts } = draft.mounted.value;
+  const omittedMounts = content.checkout
+    ? []
+    : origin.omittedMounts.filter((path) => !folderPaths.some((folder) => isWithin(path, folder)));
   const compose = draftFiles.filter(({ isCompose }) => isCompose);
   const missing = (draft.lastCheck.value?.checked?.wanted ?? []).filter(
     ({ path, isRequired }) => isRequired && !draftFiles.some((file) => file.path === path),
+  );
+  const byMount = Map.groupBy(
+    draft.folderFiles.value,
+    (file) => mounts.find(({ path }) => isWithin(file.path, path))?.path,
   );
   return (
     <Card title="Files" isFlush>
       <ul class="deploy-files">
         {[...compose, ...draftFiles.filter(({ isCompose }) => !isCompose)].map((file) => (
           <FileRow key={file.path} file={file} mergeOrder={compose.length > 1 ? compose.indexOf(file) + 1 : 0} />
+        ))}
+        {[...byMount].map(([path = '.', files]) => (
+          <MountRows key={path} path={path} files={files} />
+        ))}
+        {listUnusedFolders().map(({ name }, index) => (
+          <li key={index} class="deploy-missing">
+            <Folder />
+            <bdi class="clip">{name}/</bdi>
+            <Tag tone="warn">not used</Tag>
+          </li>
         ))}
         {missing.map(({ path }) => (
           <li key={path} class="deploy-missing">
@@ -57,9 +89,10 @@ export function FileList() {
           >
             Open a folder
           </FilePicker>
+          <NewFileForm />
         </div>
         <p class="soft small">
-          Or drop them on this page. From a folder, only the files that the stack refers to are uploaded.
+          Or drop them on this page. From a folder, only the files that the stack reads or mounts are uploaded.
         </p>
         {hostMounts.length > 0 && (
           <p class="soft small deploy-omitted">
@@ -68,7 +101,7 @@ export function FileList() {
         )}
         {omittedMounts.length > 0 && (
           <p class="soft small deploy-omitted">
-            <Sentence text={`only "swarm stack deploy" can change ${formatShortList(omittedMounts)}`} />
+            To change {formatShortList(omittedMounts)}, drop the project's folder.
           </p>
         )}
       </div>
@@ -76,12 +109,34 @@ export function FileList() {
   );
 }
 
+/** A folder may have thousands of files, so they are listed only on request. */
+function MountRows({ path, files }: { path: string; files: readonly DraftFile[] }) {
+  const [isOpen, setOpen] = useState(false);
+  const isFile = files[0]?.path === path;
+  return (
+    <>
+      {!isFile && (
+        <li>
+          <button type="button" class="deploy-file" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+            {isOpen ? <FolderOpen /> : <Folder />}
+            <bdi class="clip">{path}/</bdi>
+            <Tag>{formatCount(files.length, 'file')}</Tag>
+          </button>
+        </li>
+      )}
+      {(isOpen || isFile) && files.map((file) => <FileRow key={file.path} file={file} mergeOrder={0} />)}
+    </>
+  );
+}
+
 /** `mergeOrder`: the file's position among several Compose files, from 1. Otherwise 0. */
 function FileRow({ file, mergeOrder }: { file: DraftFile; mergeOrder: number }) {
   const { path, isCompose } = file;
-  const isMounted = draft.origin.value.mounted.includes(path);
-  const isUnused =
-    !isMounted && !draft.isChecking.value && draft.lastCheck.value?.checked?.used.includes(path) === false;
+  const { used, mounts = [] } = draft.lastCheck.value?.checked ?? {};
+  const isMounted = !isCompose && draft.isMounted(path);
+  const isUnused = !isMounted && !draft.isChecking.value && used?.includes(path) === false;
+  // Without its file, such a mount would keep the deployed one.
+  const isMountItself = mounts.some((mount) => mount.path === path);
   const Icon = isCompose ? FileCode : FileIcon;
   return (
     <li>
@@ -103,12 +158,52 @@ function FileRow({ file, mergeOrder }: { file: DraftFile; mergeOrder: number }) 
           variant="quiet"
           icon={ArrowUp}
           label={`Read ${path} earlier`}
-          onClick={() => (draft.files.value = withFileMovedUp(draft.files.value, file))}
+          onClick={() => draft.setFiles(withFileMovedUp(draft.files.value, file))}
         />
       )}
-      {!draft.isEmpty.value && !isMounted && (
+      {!draft.isEmpty.value && !isMountItself && (
         <Button variant="quiet" icon={X} label={`Remove ${path}`} onClick={() => draft.removeFile(file)} />
       )}
     </li>
+  );
+}
+
+/** Names with single slashes between them, none of which is "." or "..". */
+const PATH_PATTERN = String.raw`(\./)?(?!(.*/)?\.\.?(/|$))[^\/]+(/[^\/]+)*`;
+
+function NewFileForm() {
+  const [text, setText] = useState<string>();
+  if (text === undefined)
+    return (
+      <Button icon={FilePlus} onClick={() => setText('')}>
+        New file
+      </Button>
+    );
+  const create = (event: Event): void => {
+    event.preventDefault();
+    const path = text.replace(/^\.\//, '');
+    if (![...draft.files.value, ...draft.folderFiles.value].some((file) => file.path === path))
+      draft.putFile({ ...createDraftFile(path, new Uint8Array()), source: 'editor' });
+    draft.editorTarget.value = { path };
+    setText(undefined);
+  };
+  return (
+    <form class="row deploy-new" onSubmit={create} onKeyDown={({ key }) => key === 'Escape' && setText(undefined)}>
+      <input
+        ref={(input) => void (text === '' && input?.focus())}
+        aria-label="Path of the new file"
+        placeholder="conf/site.conf"
+        title="A path in the project's folder"
+        required
+        pattern={PATH_PATTERN}
+        maxLength={webUiLimits.page_path_max}
+        value={text}
+        autocomplete="off"
+        autocapitalize="off"
+        spellcheck={false}
+        onInput={({ currentTarget }) => setText(currentTarget.value)}
+      />
+      <Button type="submit">Create</Button>
+    </form>
   );
 }

@@ -18,7 +18,7 @@ const file = (path: string, text = 'x'): DraftFile => createDraftFile(path, Buff
 const shown = (files: readonly DraftFile[]): string[] =>
   files.map(({ path, isCompose }) => (isCompose ? `-c ${path}` : path));
 const lacking = (...paths: string[]): UploadCheckResult => ({
-  ...{ name: '', nameProblem: '', services: 0, remarks: [], more: 0, used: ['used'] },
+  ...{ name: '', nameProblem: '', services: 0, remarks: [], more: 0, used: ['used'], mounts: [] },
   wanted: paths.map((path) => ({ path, isRequired: true })),
 });
 

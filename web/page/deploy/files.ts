@@ -6,7 +6,8 @@
 import { COMPOSE_FILE_NAMES, COMPOSE_OVERRIDE_NAMES } from '../../../lib/compose-names.js';
 import { decodeText, encodeTextLike, type TextOrError } from '../../../lib/decode-text.js';
 import { webUiLimits } from '../../../lib/limits/web-ui.js';
-import type { UploadCheckResult } from '../../protocol/deploy.js';
+import { isWithin } from '../../../lib/relative-paths.js';
+import type { UploadCheckResult, UploadedFile } from '../../protocol/deploy.js';
 import { formatSize } from '../ui/format.js';
 
 export interface DraftFile {
@@ -21,6 +22,10 @@ export interface DraftFile {
    * them.
    */
   isCompose: boolean;
+  /** Where the file came from: the user's disk, the stack's stored files, or "New file". */
+  source: 'disk' | 'stack' | 'editor';
+  /** As in `UploadedFile`. */
+  isStub?: true;
 }
 
 export const createDraftFile = (path: string, bytes: Uint8Array, isCompose = false): DraftFile => ({
@@ -29,7 +34,25 @@ export const createDraftFile = (path: string, bytes: Uint8Array, isCompose = fal
   originalBytes: bytes,
   content: decodeText(bytes),
   isCompose,
+  source: 'disk',
 });
+
+export const hasSameBytes = (a: Uint8Array, b: Uint8Array): boolean =>
+  a === b || (a.length === b.length && a.every((byte, index) => byte === b[index]));
+
+export const isEdited = ({ bytes, originalBytes }: DraftFile): boolean => !hasSameBytes(bytes, originalBytes);
+
+export const toUploadedFile = (file: DraftFile): UploadedFile => ({
+  path: file.path,
+  data: toBase64(file.bytes),
+  ...(file.source === 'editor' && { original: null }),
+  ...(file.source === 'disk' && isEdited(file) && { original: toBase64(file.originalBytes) }),
+  ...(file.isStub && { isStub: true }),
+});
+
+/** Returns the bytes that the file takes in an upload. */
+export const measureFile = (file: DraftFile): number =>
+  file.bytes.length + (file.source === 'disk' && isEdited(file) ? file.originalBytes.length : 0);
 
 export const withText = (file: DraftFile, text: string): DraftFile => ({
   ...file,
@@ -45,7 +68,7 @@ export const isBlank = ({ content, isCompose }: DraftFile): boolean =>
 
 export const isYaml = (path: string): boolean => /\.ya?ml$/i.test(path);
 
-const getBaseName = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
+export const getBaseName = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
 
 const DEFAULT_COMPOSE_NAMES: readonly string[] = [...COMPOSE_FILE_NAMES, ...COMPOSE_OVERRIDE_NAMES];
 
@@ -102,14 +125,19 @@ export function withPickedFiles(
 
 /**
  * Moves unused files to the paths that the Compose files expect. For example, "password.txt" becomes
- * "secrets/password.txt" if that is the only missing file of this name. In an edit, the file of a secret is optional.
+ * "secrets/password.txt" if that is the only missing file of this name. In an edit, the file of a secret is optional, and
+ * so is a mounted one.
  */
 export function withExpectedPaths(
   files: readonly DraftFile[],
-  { used, wanted }: UploadCheckResult,
+  { used, wanted, mounts }: UploadCheckResult,
 ): readonly DraftFile[] {
+  const expected = [...wanted, ...mounts.map(({ path }) => ({ path, isRequired: false }))].filter(
+    ({ path }) => !files.some((file) => file.path === path),
+  );
   const moved = files.map((file) => {
-    const matches = wanted.filter(({ path }) => getBaseName(path) === file.path && path !== file.path);
+    if (file.source !== 'disk' || mounts.some(({ path }) => isWithin(file.path, path))) return file;
+    const matches = expected.filter(({ path }) => getBaseName(path) === file.path);
     const required = matches.filter(({ isRequired }) => isRequired);
     const [onlyMatch, secondMatch] = required.length > 0 ? required : matches;
     return onlyMatch && !secondMatch && !used.includes(file.path) ? { ...file, path: onlyMatch.path } : file;
@@ -125,16 +153,17 @@ export function withFileMovedUp(files: readonly DraftFile[], file: DraftFile): r
 
 /** Returns why files of these sizes exceed the upload limits, or "" if they do not. */
 export function findUploadLimitError(sizes: readonly number[]): string {
-  const { page_upload_bytes_max: maxBytes, page_upload_files_max: maxFiles } = webUiLimits;
+  const { page_upload_bytes_max: maxBytes, page_upload_entries_max: maxFiles } = webUiLimits;
   const advice = 'For more, use "swarm stack deploy"';
-  if (sizes.length > maxFiles) return `the web UI accepts at most ${maxFiles} files. ${advice}`;
+  if (sizes.length > maxFiles) return `the web UI accepts at most ${maxFiles} files and folders. ${advice}`;
   const totalBytes = sizes.reduce((all, size) => all + size, 0);
   return totalBytes > maxBytes
-    ? `the web UI accepts at most ${formatSize(maxBytes)} in total, but these files have ${formatSize(totalBytes)}. ${advice}`
+    ? `the web UI accepts at most ${formatSize(maxBytes)} in total. ${advice}`
     : '';
 }
 
-export const fromBase64 = (data: string): Uint8Array => Uint8Array.from(atob(data), (byte) => byte.charCodeAt(0));
+export const fromBase64 = (data: string): Uint8Array<ArrayBuffer> =>
+  Uint8Array.from(atob(data), (byte) => byte.charCodeAt(0));
 
 export function toBase64(bytes: Uint8Array): string {
   const CHUNK_BYTES = 0x2000; // the number of arguments of a call is limited

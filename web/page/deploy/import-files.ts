@@ -3,19 +3,23 @@
  * far in the web UI's form for deploying a stack. Files that exceed the upload limits are rejected before they are
  * read.
  */
-import { batch } from '@preact/signals';
+import { isWithin } from '../../../lib/relative-paths.js';
 import type { UploadCheckResult } from '../../protocol/deploy.js';
+import { withFiles, type Draft } from './draft-state.js';
 import * as draft from './draft.js';
 import {
   createDraftFile,
+  isEdited,
   isYaml,
   looksLikeCompose,
   findDefaultComposeFiles,
   findUploadLimitError,
+  withExpectedPaths,
   withPickedFiles,
   type DraftFile,
 } from './files.js';
-import type { LocalFolder } from './folder.js';
+import { readBytes, type LocalFolder } from './folder.js';
+import { listCandidatePaths, readMountedFiles, type MountedFiles } from './mounted-files.js';
 
 type UnreadFile = readonly [path: string, file: File];
 
@@ -39,9 +43,7 @@ async function readWithinLimits(
   };
   if (limitError !== '') return reject(limitError);
   try {
-    return await Promise.all(
-      candidates.map(async ([path, file]) => createDraftFile(path, new Uint8Array(await file.arrayBuffer()))),
-    );
+    return await Promise.all(candidates.map(async ([path, file]) => createDraftFile(path, await readBytes(file))));
   } catch {
     return reject('the browser cannot read a file that has changed or moved since it was chosen. Choose it again');
   }
@@ -53,74 +55,105 @@ async function findFilesInFolder(folder: LocalFolder, paths: readonly string[]):
 }
 
 /**
- * Reads the Compose files at the folder's top level (`top`). Prefers those with the default names, such as compose.yml.
- * Otherwise takes the Compose file with the shortest name.
+ * Reads the Compose files at the folder's top level. An edit takes those that the stack has. Otherwise prefers those
+ * with the default names, such as compose.yml, and then the one with the shortest name.
  */
 async function readComposeFiles(folder: LocalFolder): Promise<DraftFile[]> {
-  const defaults = findDefaultComposeFiles(folder.top);
+  const { saved, base } = draft.current.value;
+  const deployed = base === undefined ? [] : saved.files.flatMap(({ path, isCompose }) => (isCompose ? path : []));
+  const found = await findFilesInFolder(folder, deployed);
+  if (found.length > 0 && found.length === deployed.length)
+    return (await readWithinLimits(found, [])).map((file) => ({ ...file, isCompose: true }));
+  const entries = await folder
+    .list('.')
+    .catch(() => void (draft.importError.value = 'the browser cannot read this folder'));
+  const names = (entries ?? []).flatMap(({ name, isFolder }) => (isFolder ? [] : name));
+  const defaults = findDefaultComposeFiles(names);
   const yamlFiles = await readWithinLimits(
-    await findFilesInFolder(folder, defaults.length > 0 ? defaults : folder.top.filter(isYaml)),
+    await findFilesInFolder(folder, defaults.length > 0 ? defaults : names.filter(isYaml)),
     [],
   );
   return withPickedFiles([], yamlFiles.filter(looksLikeCompose)).slice(0, Math.max(1, defaults.length));
 }
 
-/** Returns the draft's mounted files, each replaced by its version in the folder if that has one. */
-async function readMountedFiles(folder: LocalFolder): Promise<DraftFile[]> {
-  const { mounted } = draft.origin.value;
-  const found = await readWithinLimits(await findFilesInFolder(folder, mounted), []);
-  return draft.files.value
-    .filter(({ path }) => mounted.includes(path))
-    .map((file) => found.find(({ path }) => path === file.path) ?? file);
-}
-
 /** A single folder that contains a Compose file replaces the draft's files. In all other cases, the files are added. */
 export async function importFiles(picked: readonly File[], folders: readonly LocalFolder[] = []): Promise<void> {
   draft.importError.value = '';
-  const [singleFolder] = picked.length === 0 && folders.length === 1 ? folders : [];
-  const composeFiles = singleFolder ? await readComposeFiles(singleFolder) : [];
-  const mountedFiles = singleFolder && composeFiles.length > 0 ? await readMountedFiles(singleFolder) : [];
+  const stack = draft.openStack.value;
+  const [single] = picked.length === 0 && folders.length === 1 ? folders : [];
+  const composeFiles = single ? await readComposeFiles(single) : [];
   const added = await readWithinLimits(
     picked.map((file) => [file.name, file]),
     draft.files.value,
   );
-  batch(() => {
-    draft.folders.value = composeFiles.length > 0 ? folders : [...folders, ...draft.folders.value];
-    draft.files.value =
-      composeFiles.length > 0
-        ? [...composeFiles, ...mountedFiles.filter(({ path }) => !composeFiles.some((file) => file.path === path))]
-        : withPickedFiles(draft.files.value, added, draft.lastCheck.value?.checked);
-    if (singleFolder && draft.isEmpty.value)
-      draft.importError.value ||= `there is no Compose file at the top of ${singleFolder.name}`;
+  if (stack !== draft.openStack.value) return;
+  const checked = draft.lastCheck.value?.checked;
+  draft.replace((old): Draft => {
+    if (composeFiles.length > 0)
+      return { ...old, content: { ...old.content, files: composeFiles, deleted: [], folders, checkout: single } };
+    const content = withFiles(old, withPickedFiles(old.content.files, added, checked));
+    return {
+      ...old,
+      content: folders.length > 0 ? { ...content, folders: [...folders, ...content.folders] } : content,
+    };
   });
-}
-
-async function appendFiles(candidates: readonly UnreadFile[]): Promise<void> {
-  const added = await readWithinLimits(candidates, draft.files.value);
-  const others = draft.files.value.filter(({ path }) => !added.some((file) => file.path === path));
-  if (added.length > 0) draft.files.value = [...others, ...added];
+  if (single && composeFiles.length === 0 && draft.isEmpty.value)
+    draft.importError.value ||= `there is no Compose file at the top of ${single.name}`;
 }
 
 /** Imports a file under the path that the stack refers to, regardless of the file's own name. */
-export function importFileAs(path: string, file: File): Promise<void> {
+export async function importFileAs(path: string, file: File): Promise<void> {
   draft.importError.value = '';
-  return appendFiles([[path, file]]);
+  for (const added of await readWithinLimits([[path, file]], draft.files.value)) draft.putFile(added);
 }
 
-/**
- * Searches the user's folders for the files that the server reports as missing (`wanted`). Each folder may be the
- * stack's own folder, or a subfolder of it.
- */
-export async function addMissingFiles({ wanted }: UploadCheckResult): Promise<void> {
-  const candidates: UnreadFile[] = [];
-  for (const { path } of wanted) {
-    for (const folder of draft.folders.value) {
-      const innerPath = path.startsWith(`${folder.name}/`) ? path.slice(folder.name.length + 1) : undefined;
-      const file = (await folder.find(path)) ?? (innerPath === undefined ? undefined : await folder.find(innerPath));
-      if (!file) continue;
-      candidates.push([path, file]);
-      break;
-    }
+/** The folders that have given a file that the Compose files read. */
+const searchedWithSuccess = new WeakSet<LocalFolder>();
+
+export function listUnusedFolders(): LocalFolder[] {
+  const { folders, checkout } = draft.current.value.content;
+  const isUsed = (folder: LocalFolder): boolean =>
+    folder === checkout || searchedWithSuccess.has(folder) || draft.mounted.value.usedSources.includes(folder);
+  return draft.isReady.value ? folders.filter((folder) => !isUsed(folder)) : [];
+}
+
+async function findMissingFile(path: string): Promise<UnreadFile[]> {
+  const { folders, checkout, deleted } = draft.current.value.content;
+  for (const folder of deleted.includes(path) ? [] : folders) {
+    const [found] = await findFilesInFolder(folder, listCandidatePaths(folder, path, folder === checkout));
+    if (!found) continue;
+    searchedWithSuccess.add(folder);
+    return [[path, found[1]]];
   }
-  await appendFiles(candidates);
+  return [];
+}
+
+/** The stored files of a mount give way to a folder that the user has brought for it, unless they are edited. */
+function withFolderVersions(files: readonly DraftFile[], mounted: MountedFiles, used: readonly string[]): DraftFile[] {
+  return files.flatMap((file) => {
+    if (file.source !== 'stack' || isEdited(file)) return file;
+    const onDisk = mounted.files.find(({ path }) => path === file.path);
+    if (used.includes(file.path)) return onDisk ? { ...onDisk, isCompose: file.isCompose } : file;
+    return onDisk || mounted.folderPaths.some((folder) => isWithin(file.path, folder)) ? [] : file;
+  });
+}
+
+/** Reads from the user's folders what a check has found missing (`wanted`), and what the stack mounts. */
+export async function completeDraft(checked: UploadCheckResult, isCurrent: () => boolean): Promise<void> {
+  const { content } = draft.current.value;
+  const placed = withExpectedPaths(content.files, checked);
+  const missing = checked.wanted.filter(({ path }) => !placed.some((file) => file.path === path));
+  const candidates = await Promise.all(missing.map(({ path }) => findMissingFile(path)));
+  let files = [...placed, ...(await readWithinLimits(candidates.flat(), placed))];
+  const known = draft.mounted.value;
+  const isKnown = known.sources === content.folders && JSON.stringify(known.mounts) === JSON.stringify(checked.mounts);
+  // With an error, the list of mounts may be incomplete.
+  if (!isKnown && checked.remarks.every(({ severity }) => severity !== 'error')) {
+    const mounted = await readMountedFiles(content, checked.mounts);
+    if (!isCurrent()) return;
+    draft.mounted.value = mounted;
+    files = withFolderVersions(files, mounted, checked.used);
+  }
+  const isSame = files.length === content.files.length && files.every((file, index) => file === content.files[index]);
+  if (isCurrent() && !isSame) draft.setFiles(files);
 }

@@ -36,10 +36,10 @@ export function PatchDialog({ upload, onClose }: { upload: StackUpload; onClose:
               </Notice>
             ))}
             {text === '' ? (
-              <p class="soft">There is no change that a patch could bring into your checkout.</p>
+              <p class="soft">There is no edit since the files came from a checkout, or were first deployed here.</p>
             ) : (
               <>
-                <p>These are the edits that your checkout lacks. Apply them in the folder of the stack file:</p>
+                <p>These are the edits that were made here. Apply them in the folder of the stack file:</p>
                 <CopyableCommand text={`git apply ${shellQuote(fileName)}`} />
                 <PatchLines text={text} />
               </>

@@ -21,13 +21,14 @@ import { Dialog } from '../ui/dialog.js';
 import { Loading } from '../ui/states.js';
 import { Notice } from '../ui/status.js';
 import { Sentence } from '../ui/text.js';
-import { markStored } from './draft.js';
 
 const LOG_LINES_MAX = 20;
 
 export interface DeployDialogProps {
   stack: string;
   deployment: UploadDeployRequest;
+  /** Is called even if the dialog has been closed by then. */
+  onSubmitted: (result: SubmittedDeploy) => void;
   onClose: () => void;
 }
 
@@ -45,7 +46,7 @@ const FAILURE_HINTS: Record<RunFailure['kind'], string> = {
  * Returns the dialog's state machine, and the deploy's progress messages. `basis` is a hash of the cluster state on
  * which the plan is based: the server refuses the deploy if that state has changed.
  */
-function createDeployFlow({ stack, deployment }: DeployDialogProps) {
+function createDeployFlow({ stack, deployment, onSubmitted }: DeployDialogProps) {
   const lines = signal<readonly DeployProgressLine[]>([]);
   let rehearse = false;
   const server: ActionServer<UploadDeployRequest, SubmittedDeploy> = {
@@ -70,8 +71,7 @@ function createDeployFlow({ stack, deployment }: DeployDialogProps) {
     { runFailure, result }: ActionFlowState<UploadDeployRequest, SubmittedDeploy>,
     isClosed: boolean,
   ): void => {
-    // After the dialog was closed, the user may have changed the draft again.
-    if (result && !isClosed) markStored(stack, result.base, { mayRollBack: deployment.rollbackOnFailure });
+    if (result) onSubmitted(result);
     if (!isClosed) return;
     const text = runFailure
       ? `the deploy of stack ${stack}: ${runFailure.message}`

@@ -1,22 +1,29 @@
-/** Opens the stored files of a stack in the Deploy view, or says why there are none. */
+/** Keeps the Deploy view's draft in step with the stored files of its stack, and says how the two differ. */
 import { useEffect } from 'preact/hooks';
+import type { EditableStack, UndoneEdit } from '../../protocol/deploy.js';
 import { useServerCall } from '../link/calls.js';
 import { services } from '../link/cluster.js';
+import { openCall } from '../link/connection.js';
 import { Button } from '../ui/button.js';
 import { Notice } from '../ui/status.js';
 import { Sentence } from '../ui/text.js';
+import { isBehind, withRevisionFiles, withStoredFiles } from './draft-state.js';
 import * as draft from './draft.js';
 
-/** Never replaces a user's changes unasked. */
+/** Fetches the files again after each revision, and after each deploy of the draft. */
 export function StoredFilesLoader({ stack }: { stack: string }) {
+  const { data, failure } = useServerCall('stack.revisions', { stack });
+  if (!data && !failure) return <span class="unseen" aria-busy="true" />;
+  const [last] = data?.revisions ?? [];
+  return <StoredFiles key={`${last?.number} ${last?.isUnderWay} ${draft.deployCount.value}`} stack={stack} />;
+}
+
+function StoredFiles({ stack }: { stack: string }) {
   const { data, failure } = useServerCall('deploy.stored', { stack });
-  const stored = data?.stored;
+  const isSaved = draft.status.value === 'saved';
   useEffect(() => {
-    if (stored && !draft.hasChanges.value) draft.load(stored);
-    if (!data || stored) return;
-    if (!draft.hasChanges.value) draft.clear();
-    if (draft.base.value === undefined) draft.name.value = stack;
-  }, [data]);
+    if (data) draft.update((old) => withStoredFiles(old, stack, data.stored), stack);
+  }, [data, isSaved]);
 
   if (failure)
     return (
@@ -25,16 +32,59 @@ export function StoredFilesLoader({ stack }: { stack: string }) {
       </Notice>
     );
   if (!data) return <span class="unseen" aria-busy="true" />;
-  if (!stored) return services.list().some((service) => service.stack === stack) ? <NotStored stack={stack} /> : null;
-  if (!draft.hasChanges.value || (draft.base.value !== undefined && draft.name.value === stack)) return null;
+  const { stored, undone } = data;
   return (
-    <Notice tone="idle">
+    <>
+      {isSaved && undone && <UndoneNotice stack={stack} {...undone} />}
+      {stored && !isSaved && <BehindNotice stack={stack} stored={stored} />}
+      {!stored && services.list().some((service) => service.stack === stack) && <NotStored stack={stack} />}
+    </>
+  );
+}
+
+function BehindNotice({ stack, stored }: { stack: string; stored: EditableStack }) {
+  if (!isBehind(draft.current.value, stored)) return null;
+  return (
+    <Notice tone="warn">
       <div class="row">
-        <span>This is your draft, and not what stack {stack} runs.</span>
-        <Button onClick={() => draft.load(stored)}>Replace it with the files of {stack}</Button>
+        <span>Stack {stack} has newer files than those that your draft began with.</span>
+        <Button onClick={draft.startOver}>Open the newer files</Button>
       </div>
     </Notice>
   );
+}
+
+/** The managers still have the files, so the edit is safe from a reload too. */
+function UndoneNotice({ stack, revision, author }: UndoneEdit & { stack: string }) {
+  const openRevision = (): void =>
+    void openCall(
+      'deploy.stored',
+      { stack, revision },
+      {
+        onItem({ stored }) {
+          if (!stored) draft.importError.value = `the files of revision ${revision} are no longer stored`;
+          else if (draft.openStack.peek() === stack) draft.replace((old) => withRevisionFiles(old, stored));
+        },
+        onEnd: (failure) => failure && (draft.importError.value = failure.message),
+      },
+    );
+  return (
+    <Notice tone="idle">
+      <div class="row">
+        <span>
+          The edit of revision {revision}
+          {author && ` by ${author}`} was rolled back. These files do not have it.
+        </span>
+        <Button onClick={openRevision}>Open that edit</Button>
+      </div>
+    </Notice>
+  );
+}
+
+export function FailedDeployNotice() {
+  const { submission } = draft.current.value;
+  if (!submission?.hasFailed) return null;
+  return <Notice tone="idle">Revision {submission.revision} has not succeeded. The editor keeps your edits.</Notice>;
 }
 
 /** Says before an edit what its deploy will do to a stack that follows a git branch. */
@@ -54,7 +104,7 @@ const NotStored = ({ stack }: { stack: string }) => (
   <Notice tone="idle">
     <strong>The files of stack {stack} are not stored.</strong>{' '}
     <Sentence
-      text={`Run "swarm stack deploy" once in their folder, even without a change, or add them here. They are missing if they have more than 256 KiB, or if the last deploy or restore did not include them. "swarm stack export" gets those of other revisions`}
+      text={`Drop their folder here, or run "swarm stack deploy" once in it, even without a change. They are missing if they have more than 256 KiB, or if the last deploy or restore did not include them. "swarm stack export" gets those of other revisions`}
     />
   </Notice>
 );

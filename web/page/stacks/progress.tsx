@@ -52,9 +52,12 @@ export function DeployProgress({ stack, revision: number }: { stack: string; rev
             <ServiceProgressList stack={stack} services={services} shownCause={revision.message} />
           )}
           {log.length > 0 && <pre class="output">{log.join('\n')}</pre>}
-          {failure && <FailureDetails stack={stack} {...failure} />}
           {revision.isUnderWay && <CanaryCards stack={stack} />}
-          {rollback > 0 && <DeployProgress stack={stack} revision={rollback} />}
+          {failure ? (
+            <Aftermath stack={stack} number={number} failure={failure} rollback={rollback} />
+          ) : (
+            rollback > 0 && <DeployProgress stack={stack} revision={rollback} />
+          )}
         </div>
       )}
     </WithResponse>
@@ -101,20 +104,32 @@ function Headline({ revision }: { revision: StackRevisionSummary }) {
   );
 }
 
-const FailureDetails = ({
-  stack,
-  tasks,
-  serving,
-  goodRevision,
-  upgradeRestore,
-}: DeployFailureDetails & { stack: string }) => (
+interface AftermathProps {
+  stack: string;
+  number: number;
+  failure: DeployFailureDetails;
+  rollback: number;
+}
+
+/** The progress ends with the failure, so this looks for the revision that follows it, such as a user's rollback. */
+function Aftermath({ stack, number, failure, rollback }: AftermathProps) {
+  const { revisions = [] } = useServerCall('stack.revisions', { stack }).data ?? {};
+  const next = rollback || revisions.findLast((revision) => revision.number > number)?.number;
+  return (
+    <>
+      {failure.tasks.map(({ name, lines }) => (
+        <div key={name} class="column tight">
+          <span class="soft small">Last lines of {name}</span>
+          <pre class="output">{lines.join('\n')}</pre>
+        </div>
+      ))}
+      {next ? <DeployProgress stack={stack} revision={next} /> : <FailureActions stack={stack} {...failure} />}
+    </>
+  );
+}
+
+const FailureActions = ({ stack, serving, goodRevision, upgradeRestore }: DeployFailureDetails & { stack: string }) => (
   <>
-    {tasks.map(({ name, lines }) => (
-      <div key={name} class="column tight">
-        <span class="soft small">Last lines of {name}</span>
-        <pre class="output">{lines.join('\n')}</pre>
-      </div>
-    ))}
     {serving.map((text) => (
       <p key={text}>
         <Sentence text={text} />
