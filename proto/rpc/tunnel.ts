@@ -4,12 +4,12 @@
  * certificates, and ALPN selects the protocol. There is no framing, so that files are copied as fast as TLS allows.
  */
 import type { Duplex } from 'node:stream';
-import { connect, type TLSSocket } from 'node:tls';
+import { connect, createSecureContext, type SecureContext, type TLSSocket } from 'node:tls';
 import type { Millis } from '../../lib/clock.js';
 import { parseAddr } from './address.js';
 import { ROLE_UNITS } from './certificate.js';
 import { checkManagerCertificate } from './client.js';
-import { buildTlsOptions, type LiveIdentity } from './identity.js';
+import { buildTlsOptions, type Identity, type LiveIdentity } from './identity.js';
 import { TUNNEL_PROTOCOL } from './listener.js';
 
 /** After this time without data, the kernel checks whether the other side is still there. */
@@ -17,11 +17,16 @@ const KEEPALIVE_IDLE: Millis = 5_000;
 /** The length of a tunnel's id, which the node sends as its first bytes. */
 const ID_BYTES = 25;
 
+/** Each call to a node opens a tunnel, and parsing the key and the certificates costs as much as its handshake. */
+const contexts = new WeakMap<Identity, SecureContext>();
+
 /** Opens the tunnel that a manager has requested under `id`. The socket reports the other side's end and errors. */
 export function openTunnel({ addr, identity, id }: { addr: string; identity: LiveIdentity; id: string }): TLSSocket {
   const socket = connect({
     ...parseAddr(addr),
-    ...buildTlsOptions(identity.current),
+    secureContext: contexts.getOrInsertComputed(identity.current, (current) =>
+      createSecureContext(buildTlsOptions(current)),
+    ),
     ALPNProtocols: [TUNNEL_PROTOCOL],
     servername: ROLE_UNITS.manager,
     checkServerIdentity: (_, certificate) => checkManagerCertificate(certificate, identity.current.clusterId),
