@@ -31,16 +31,17 @@ import { checkRepository, confirmBackup, pruneRepository } from './maintenance.j
 
 type Handler<Request, Result> = (request: Request, context: NodeCallContext) => Promise<Result>;
 
-/**
- * Wraps a handler so that its result has `pooled: true` if the request names a pool. That tells the caller to close the
- * pool on this node.
- */
-const withPooledFlag =
-  <Request extends PooledRequest, Result extends object>(handle: Handler<Request, Result>): Handler<Request, Result> =>
-  async (request, context) => ({ ...(await handle(request, context)), ...(request.pool && { pooled: true }) });
-
 export function createBackupHandlers(deps: BackupDeps): NodeCallHandlers<keyof BackupCalls | keyof ArchiveCalls> {
   const pools = new ContainerPools(deps.clock, (options) => ResticContainer.open(deps, options));
+  /** Adds `pooled: true` to a result if the request's pool has a container. That tells the caller to close the pool. */
+  const withPooledFlag =
+    <Request extends PooledRequest, Result extends object>(
+      handle: Handler<Request, Result>,
+    ): Handler<Request, Result> =>
+    async (request, context) => ({
+      ...(await handle(request, context)),
+      ...(pools.has(request.pool) && { pooled: true }),
+    });
   const withRepository: WithRepository = ({ repository, pool }, signal, use) =>
     pools.use({ ...repository, pool, signal }, (container) =>
       use(new Restic(container, formatRepositoryFolder(repository))),
@@ -97,7 +98,7 @@ export function createBackupHandlers(deps: BackupDeps): NodeCallHandlers<keyof B
     ),
     'backup-restore': withPooledFlag((request, context) => restoreBackup({ ...deps, pools }, request, context)),
     'backup-save-memory': (request, { signal }) => saveRedis(deps, request, signal),
-    'backup-close-pool': ({ pool }) => pools.close(pool).then(() => ({})),
+    'backup-close-pool': ({ pool, keepsOne = false }) => pools.close(pool, { keepsOne }).then(() => ({})),
     'backup-clock': () => Promise.resolve({ time: formatRfc3339(deps.clock.now()) }),
   };
 }

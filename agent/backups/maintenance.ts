@@ -90,10 +90,19 @@ async function removeExpiredSnapshots(
   // `newest` is excluded explicitly: if another node's clock is ahead, restic may take the newest backup for an expired
   // one.
   const ids = [...unconfirmed, ...removable].map(({ id }) => id).filter((id) => id !== newest);
-  if (ids.length === 0) return '';
-  return (
-    await withLockRecovery(restic, EXCLUSIVE, () => restic.run(['forget', '--json', ...ids.slice(0, FORGET_BATCH_MAX)]))
-  ).detail;
+  return ids.length === 0 ? '' : forgetSnapshots(restic, ids.slice(0, FORGET_BATCH_MAX));
+}
+
+/**
+ * Returns restic's error output, or "". `restic forget` only deletes the files of snapshots, and waits for a lock that
+ * protects the restic of other users. A held repository has none.
+ */
+async function forgetSnapshots(restic: Restic, ids: readonly string[]): Promise<string> {
+  const { holder } = restic.container;
+  if (!holder)
+    return (await withLockRecovery(restic, EXCLUSIVE, () => restic.run(['forget', '--json', ...ids]))).detail;
+  for (const id of ids) await holder.deleteSnapshot(id);
+  return '';
 }
 
 /**

@@ -88,7 +88,7 @@ const NOISE = /^(@|signal \w+ received|Is there a repository|the `unlock` comman
  */
 const SERVER_NOISE = /^(subprocess ssh:|\*\* )/;
 /** Precedes a holder's own words. */
-const HOLDER_STATUS = /^.*Insufficient Storage: /;
+export const HOLDER_STATUS = /^.*Insufficient Storage: /;
 const ERROR_LINES_MAX = 20;
 
 /** Causes that restic, ssh and the servers report only as text. The first match wins. */

@@ -11,10 +11,15 @@ const mounting = (Source: string, ReadOnly = true): Partial<PoolRequest> => ({
 });
 
 class Container {
-  signal = AbortSignal.abort();
-  grant = undefined;
+  signal!: AbortSignal;
+  target!: PoolRequest['target'];
+  held: PoolRequest['held'];
   snapshotCache = new Map();
   isRunning = true;
+  reassign({ signal, target, held }: PoolRequest): Promise<void> {
+    [this.signal, this.target, this.held] = [signal, target, held];
+    return Promise.resolve();
+  }
   remove(): Promise<void> {
     this.isRunning = false;
     return Promise.resolve();
@@ -23,7 +28,11 @@ class Container {
 
 function node() {
   const clock = new SimClock();
-  const pools = new ContainerPools(clock, () => Promise.resolve(new Container()));
+  const pools = new ContainerPools(clock, async (request) => {
+    const container = new Container();
+    await container.reassign(request);
+    return container;
+  });
   /** Returns the container that the call has got. */
   const call = (more: Partial<PoolRequest> = {}, work?: (container: Container) => Promise<unknown>) =>
     pools.use(
@@ -45,6 +54,31 @@ test('a container serves later calls of its pool, unless they need another targe
   assert.equal(first.signal, signal);
   for (const other of [{ pool: 'b' }, { target: targetWith('two') }, mounting('files')])
     assert.notEqual(await call(other), first);
+});
+
+test('a held repository gets its own container if that is idle, or else that of another held one', async () => {
+  const { call } = node();
+  const holding = (id: string) => ({ held: { id, nodeId: 'n1' }, target: targetWith(id) });
+  const db = await call({ ...holding('db'), ...mounting('db') });
+  const files = await call({ ...holding('files'), ...mounting('files') });
+  assert.equal(await call(holding('db')), db);
+  assert.equal(await call(holding('sets')), files);
+  assert.deepEqual([files.held?.id, files.target.credentials?.password], ['sets', 'sets']);
+  assert.ok(![db, files].includes(await call({ target: targetWith('sets') })));
+});
+
+test('closing waits only for containers that mount a volume, and can keep one of the others', async () => {
+  const { pools, call } = node();
+  const binding = (Source: string): Partial<PoolRequest> => ({
+    mounts: [{ Type: 'bind', Source, Target: '/data', ReadOnly: true }],
+  });
+  const [volume, kept, slow] = [await call(mounting('db')), await call(binding('/a')), await call(binding('/b'))];
+  slow.remove = () => new Promise(() => (slow.isRunning = false));
+  await pools.close('a', { keepsOne: true });
+  assert.deepEqual([volume.isRunning, kept.isRunning, slow.isRunning], [false, true, false]);
+  assert.equal(await call(), kept);
+  await pools.close('a');
+  assert.equal(kept.isRunning, false);
 });
 
 test('only the containers of one pool share what they have listed', async () => {

@@ -13,16 +13,22 @@ import type { ResticContainerOptions, ResticContainer } from './restic-container
 import type { BackupDeps } from './deps.js';
 
 export type PoolDeps = BackupDeps & { pools: ContainerPools };
-export type PooledContainer = Pick<ResticContainer, 'signal' | 'grant' | 'snapshotCache' | 'isRunning' | 'remove'>;
+export type PooledContainer = Pick<
+  ResticContainer,
+  'target' | 'held' | 'reassign' | 'snapshotCache' | 'isRunning' | 'remove'
+>;
 export type PoolRequest = ResticContainerOptions & PooledRequest;
 
 interface PoolMember<Container> {
   container: Container;
-  /** The request with which the container was opened. */
+  /** The request with which the container was opened. Its pool and its mounts stay. */
   request: PoolRequest;
   /** Cancels the timer that removes the idle container. Undefined while a call uses the container. */
   cancelIdleTimer?: Cancel | undefined;
 }
+
+const mountsVolume = ({ request: { mounts = [] } }: PoolMember<unknown>): boolean =>
+  mounts.some(({ Type }) => Type === 'volume');
 
 export class ContainerPools<Container extends PooledContainer = ResticContainer> {
   readonly #clock: Clock;
@@ -36,8 +42,10 @@ export class ContainerPools<Container extends PooledContainer = ResticContainer>
 
   /** Runs `use` with an idle container of the pool, or else with a new container. */
   async use<Result>(request: PoolRequest, use: (container: Container) => Promise<Result>): Promise<Result> {
-    const member = this.#takeIdle(request) ?? (await this.#add(request));
+    const idle = this.#takeIdle(request);
+    const member = idle ?? (await this.#add(request));
     try {
+      await idle?.container.reassign(request);
       const result = await use(member.container);
       if (this.#members.has(member) && !request.signal.aborted)
         member.cancelIdleTimer = this.#clock.after(limits.restic_pool_idle_ms, () => void this.#remove(member));
@@ -47,29 +55,36 @@ export class ContainerPools<Container extends PooledContainer = ResticContainer>
     }
   }
 
-  /** Resolves when the pool's idle containers are removed. Busy containers are removed when their calls end. */
-  async close(pool: string): Promise<void> {
-    const members = this.#listMembers(pool);
-    for (const member of members) this.#members.delete(member);
-    await Promise.all(members.filter(({ cancelIdleTimer }) => cancelIdleTimer).map((member) => this.#remove(member)));
+  has(pool: string | undefined): boolean {
+    return this.#listMembers(pool).length > 0;
   }
 
-  #takeIdle({ pool, target, held, grant, mounts = [], signal }: PoolRequest): PoolMember<Container> | undefined {
-    /**
-     * Whether a container that was opened with `opened` can serve this request. A request without mounts accepts any
-     * mounts.
-     */
-    const fits = (opened: PoolRequest): boolean =>
-      isDeepStrictEqual([opened.target, opened.held], [target, held]) &&
-      (mounts.length === 0 || isDeepStrictEqual(opened.mounts, mounts));
-    const member = this.#listMembers(pool).findLast(
-      (candidate) => candidate.cancelIdleTimer && candidate.container.isRunning && fits(candidate.request),
+  /**
+   * Removes the pool's idle containers, and the busy ones when their calls end. It waits only for idle ones that mount
+   * a volume, since no other one is in anybody's way. With `keepsOne`, one of those others stays for further calls.
+   */
+  async close(pool: string, { keepsOne = false } = {}): Promise<void> {
+    const members = this.#listMembers(pool);
+    const idle = members.filter(({ cancelIdleTimer }) => cancelIdleTimer);
+    const kept = keepsOne ? idle.find((member) => !mountsVolume(member)) : undefined;
+    for (const member of members) if (member !== kept) this.#members.delete(member);
+    for (const member of idle) if (member !== kept && !mountsVolume(member)) void this.#remove(member);
+    await Promise.all(idle.filter(mountsVolume).map((member) => this.#remove(member)));
+  }
+
+  #takeIdle({ pool, target, held, mounts = [] }: PoolRequest): PoolMember<Container> | undefined {
+    // A request without mounts accepts any mounts.
+    const candidates = this.#listMembers(pool).filter(
+      ({ cancelIdleTimer, container, request }) =>
+        cancelIdleTimer && container.isRunning && (mounts.length === 0 || isDeepStrictEqual(request.mounts, mounts)),
     );
+    const member =
+      candidates.findLast(({ container }) => isDeepStrictEqual([container.target, container.held], [target, held])) ??
+      // Held repositories differ only in their passwords, and a new password costs less than a new container.
+      candidates.findLast(({ container }) => held && container.held && container.target.image === target.image);
     if (!member) return undefined;
     member.cancelIdleTimer?.();
     member.cancelIdleTimer = undefined;
-    member.container.signal = signal;
-    member.container.grant = grant;
     return member;
   }
 

@@ -6,6 +6,7 @@
 import { join } from 'node:path';
 import { Readable, type Duplex } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
+import { isDeepStrictEqual } from 'node:util';
 import type { MountSettings } from 'dockerode';
 import { pack } from 'tar-stream';
 import { must } from '../../lib/assert.js';
@@ -24,6 +25,7 @@ import {
 import type { BackupDeps } from './deps.js';
 import { HolderClient } from './held/link.js';
 import { RepositorySocket } from './held/socket.js';
+import { linkRepository } from './linked-repository.js';
 import { computeResticMemory } from './memory.js';
 import { isSupportedResticVersion } from './output.js';
 import type { ResticSnapshot } from './snapshots.js';
@@ -42,22 +44,23 @@ export interface ResticContainerOptions extends Pick<ResticRepository, 'target' 
 }
 
 export class ResticContainer extends ToolContainer {
-  readonly target: BackupTargetSpec;
+  target: BackupTargetSpec;
   /** The paths in the container of restic's cache and of the tmpfs with the credentials. */
   readonly layout: ResticContainerLayout;
   /** What restic needs to reach the backup target: its address, environment variables, mounts and credential files. */
-  readonly access: TargetAccess;
+  access: TargetAccess;
   /**
    * The latest snapshot listing of each repository, by the repository's address. The containers of a pool share this
    * map.
    */
   snapshotCache = new Map<string, ResticSnapshot[]>();
 
-  /** Set if the container is for one repository of the built-in target. */
-  readonly held: HeldLocation | undefined;
-  /** That of the call which currently uses this container. */
+  /** Both are set for the built-in target, and are those of the call which currently uses this container. */
+  held: HeldLocation | undefined;
   grant: RepositoryGrant | undefined;
   readonly #socket: RepositorySocket | undefined;
+  /** Whether restic gets a repository through `layout.links`, by its folder. */
+  readonly #isLinked = new Map<string, boolean>();
 
   private constructor(deps: BackupDeps, { target, held, grant, signal }: ResticContainerOptions) {
     super(deps, target.image, signal);
@@ -65,14 +68,31 @@ export class ResticContainer extends ToolContainer {
     this.held = held;
     this.grant = grant;
     this.layout = createContainerLayout(generateId(deps.random));
-    if (!held) {
-      this.access = buildTargetAccess(target, this.layout);
-      return;
+    this.#socket =
+      held &&
+      new RepositorySocket(join(deps.socketsFolder, generateBase36(deps.random, 10)), (connection) =>
+        this.#linkToHolder(connection),
+      );
+    this.access = this.#buildAccess();
+  }
+
+  /** Hands the container to another call. That has the same target, or else both are for held repositories. */
+  async reassign({ target, held, grant, signal }: ResticContainerOptions): Promise<void> {
+    const { files } = this.access;
+    [this.target, this.held, this.grant, this.signal] = [target, held, grant, signal];
+    this.access = this.#buildAccess();
+    if (!isDeepStrictEqual(this.access.files, files)) await this.#runAfterWritingCredentials('true');
+  }
+
+  /** Returns the address by which restic opens the repository in this folder of the target. */
+  async locateRepository(folder: string, signal: AbortSignal): Promise<string> {
+    const { address, containerAddress } = this.access;
+    if (address.kind === 'held') return `${containerAddress}/`;
+    if (address.kind === 'folder' && !this.#isLinked.has(folder)) {
+      const result = await linkRepository(this, folder, signal);
+      if (result !== 'missing') this.#isLinked.set(folder, result === 'linked');
     }
-    const socket = join(deps.socketsFolder, generateBase36(deps.random, 10));
-    const { holderName } = must(grant, 'the grant for a held repository');
-    this.#socket = new RepositorySocket(socket, (connection) => this.#linkToHolder(connection));
-    this.access = buildHeldAccess(target, this.layout, { socket, holderName });
+    return `${this.#isLinked.get(folder) ? this.layout.links : containerAddress}/${folder}`;
   }
 
   /** Undefined unless the repository is held by a node. */
@@ -128,12 +148,21 @@ export class ResticContainer extends ToolContainer {
     await options.onCreated?.();
     await this.start();
     await this.#socket?.unlink();
-    const archive = await packTarArchive(this.access.files);
-    const version = await this.runShell(
-      `${formatCacheRepair(this.layout)}; tar -x -C ${this.layout.secrets} && pidof sh >/dev/null && restic version`,
-      () => Readable.from([archive]),
-    );
+    await this.#runAfterWritingCredentials(formatCacheRepair(this.layout));
+    if (this.target.image === '') return; // the default names one release
+    const version = await this.runShell('pidof sh >/dev/null && restic version');
     if (!isSupportedResticVersion(version)) throw this.createUnusableError(`it has ${version}`);
+  }
+
+  async #runAfterWritingCredentials(script: string): Promise<string> {
+    const archive = await packTarArchive(this.access.files);
+    return this.runShell(`tar -x -C ${this.layout.secrets} && ${script}`, () => Readable.from([archive]));
+  }
+
+  #buildAccess(): TargetAccess {
+    if (!this.#socket) return buildTargetAccess(this.target, this.layout);
+    const { holderName } = must(this.grant, 'the grant for a held repository');
+    return buildHeldAccess(this.target, this.layout, { socket: this.#socket.path, holderName });
   }
 
   #linkToHolder(connection: Duplex): boolean {
@@ -175,7 +204,7 @@ export class ResticContainer extends ToolContainer {
  * then fail to open that cache. A missing file is written again.
  */
 const formatCacheRepair = ({ cache }: ResticContainerLayout): string =>
-  `for file in ${cache}/*/version; do [ -s "$file" ] || rm -f "$file"; done`;
+  `for file in ${cache}/*/version; do [ -s "$file" ] || rm -f "$file" || true; done`;
 
 function packTarArchive(files: Record<string, string>): Promise<Buffer> {
   const archive = pack();

@@ -116,26 +116,22 @@ export class Restic {
   }
 
   /**
-   * The snapshots that an earlier command of the same backup or restore has listed. Snapshots may have been added or
+   * The snapshots that an earlier command has listed. Snapshots may have been added or
    * removed since, but they never change.
    */
   get cachedSnapshots(): ResticSnapshot[] | undefined {
-    return this.container.snapshotCache.get(this.#cacheKey);
+    const { snapshotCache, held, deps } = this.container;
+    return held ? deps.knownSnapshots.get(held.id) : snapshotCache.get(this.address);
   }
 
   async init(): Promise<void> {
     await this.run(['init', '--json']);
   }
 
-  /** A holder may have several repositories of one volume. */
-  get #cacheKey(): string {
-    return this.container.held?.id ?? this.address;
-  }
-
   #cacheSnapshots(snapshots: ResticSnapshot[]): ResticSnapshot[] {
     const { snapshotCache, held, deps } = this.container;
-    snapshotCache.set(this.#cacheKey, snapshots);
     if (held) deps.knownSnapshots.record(held.id, snapshots);
+    else snapshotCache.set(this.address, snapshots);
     return snapshots;
   }
 }
@@ -153,7 +149,9 @@ class ResticCommand {
   readonly watchdog: StallWatchdog;
   acceptedFailure: Error | undefined;
   readonly #container: ResticContainer;
-  readonly #exec: ExecRequest;
+  readonly #folder: string;
+  readonly #args: readonly string[];
+  readonly #exec: Omit<ExecRequest, 'command'>;
   readonly #signal: AbortSignal;
   readonly #isDeferrable: boolean;
 
@@ -165,13 +163,15 @@ class ResticCommand {
   ) {
     const [name = ''] = args;
     const { clock } = container.deps;
-    const { program, containerAddress, options: commonOptions } = container.access;
+    const { root, links, target } = container.layout;
     const stallTimeout =
       LONG_RUNNING_COMMANDS.has(name) || args.includes('--prune')
         ? limits.restic_stall_ms
         : limits.restic_short_stall_ms;
     const giveUp = new AbortController();
     this.#container = container;
+    this.#folder = folder;
+    this.#args = args;
     this.#signal = AbortSignal.any([signal, giveUp.signal]);
     this.#isDeferrable = options.isDeferrable ?? (name === 'check' || name === 'prune');
     this.errors = new ResticErrorCollector(name, address, container.grant?.holderName);
@@ -184,12 +184,11 @@ class ResticCommand {
     });
     this.#exec = {
       containerId: container.id,
-      command: [...program, '--repo', `${containerAddress}/${container.held ? '' : folder}`, ...commonOptions, ...args],
       name: 'restic',
       input: options.input && this.#pauseWatchdogDuringReads(options.input),
       onError: (line) => {
         const error = this.errors.handleLine(
-          line.replaceAll(container.layout.root, ''),
+          line.replaceAll(links, target).replaceAll(root, ''),
           clock.monotonic() - this.watchdog.starvedTime,
           stallTimeout,
         );
@@ -206,13 +205,15 @@ class ResticCommand {
   }
 
   async *output(): AsyncGenerator<Buffer> {
-    const { deps } = this.#container;
+    const { deps, access } = this.#container;
     let leaveGate: Cancel | undefined;
     try {
       const resume = this.watchdog.pause();
       leaveGate = await deps.memoryGate.enter({ isDeferrable: this.#isDeferrable, signal: this.#signal });
+      const repository = await this.#container.locateRepository(this.#folder, this.#signal);
       resume();
-      yield* streamExec(deps, this.#exec, this.#signal);
+      const command = [...access.program, '--repo', repository, ...access.options, ...this.#args];
+      yield* streamExec(deps, { ...this.#exec, command }, this.#signal);
     } finally {
       leaveGate?.();
       this.watchdog.stop();

@@ -112,8 +112,12 @@ async function createSnapshot(deps: PoolDeps, request: BackupRequest, context: N
       const summary = await runResticBackup(restic, { ...request, seedBytes }, context);
       await checkVolume(deps, source);
       if (usesBarrier) await context.download(BARRIER_SIGNAL);
+      const snapshot = must(summary.snapshot_id, 'the id of the snapshot that restic has stored');
+      // No list shows an unconfirmed snapshot, so the next one needs no more of it.
+      if (repository.held)
+        deps.knownSnapshots.add(repository.held.id, { id: snapshot, time: '', hostname: UNCONFIRMED_HOST });
       return {
-        snapshot: must(summary.snapshot_id, 'the id of the snapshot that restic has stored'),
+        snapshot,
         bytes: (summary.total_bytes_processed ?? seedBytes) - seedBytes,
         addedBytes: summary.data_added_packed ?? 0,
         warnings: [],
@@ -153,11 +157,11 @@ async function removeFailedUpload(deps: PoolDeps, { repository }: BackupRequest,
 /** Returns the snapshots of the repository, if it had to be opened. */
 async function prepareRepository(
   restic: Restic,
-  { repository, source, create, before }: BackupRequest,
+  { repository, source, create, before, isRepeatable }: BackupRequest,
 ): Promise<ResticSnapshot[] | undefined> {
   if (create) return createRepository(restic, repository);
   // Detect a lock or a wrong password before a user's command starts, and before an upload is read.
-  return before || source.kind !== 'files' ? probeRepository(restic) : undefined;
+  return before || (source.kind !== 'files' && !isRepeatable) ? probeRepository(restic) : undefined;
 }
 
 /** The byte that the node sends when it reaches the barrier, and again when it has read the volume. */

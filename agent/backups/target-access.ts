@@ -19,6 +19,8 @@ export interface ResticContainerLayout {
   secrets: string;
   /** The mount point of the target, if the target is a folder. */
   target: string;
+  /** In the tmpfs. Stands in for `target` (linked-repository.ts). */
+  links: string;
   cache: string;
   /** Leads to the repository, if that is held by a node. */
   socket: string;
@@ -34,6 +36,7 @@ export function createContainerLayout(name: string): ResticContainerLayout {
     root,
     secrets: `${root}/secrets`,
     target: `${root}/target`,
+    links: `${root}/secrets/links`,
     cache: `${root}/cache`,
     socket: `${root}/socket`,
     excludeOptions,

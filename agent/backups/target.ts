@@ -5,7 +5,8 @@
 import { Readable } from 'node:stream';
 import type { NodeCallRequest, NodeCallResult } from '../../model/volume/calls/calls.js';
 import { INDEX_FOLDER, formatRepositoryFolder, type RepositoryName } from '../../model/volume/repository.js';
-import { replaceCostlyKey } from './held/key.js';
+import { writeEmptyRepository } from './held/create.js';
+import type { HolderClient } from './held/link.js';
 import type { ResticContainer } from './restic-container.js';
 import { Restic, ignoreMissingRepository } from './restic.js';
 import { toRepositoryNames, toTagOptions, type ResticSnapshot } from './snapshots.js';
@@ -41,8 +42,8 @@ export const probeRepository = (restic: Restic): Promise<ResticSnapshot[]> =>
  * different password than the others.
  */
 export async function createRepository(restic: Restic, name: RepositoryName): Promise<ResticSnapshot[]> {
-  const { holder, target } = restic.container;
-  if (holder) return createHeldRepository(restic, () => replaceCostlyKey(holder, target.credentials?.password ?? ''));
+  const { holder } = restic.container;
+  if (holder) return createHeldRepository(restic, holder);
   const indexed = await listRepositories(restic.container);
   const snapshots = await ignoreMissingRepository(probeRepository(restic));
   if (!snapshots) await restic.init();
@@ -51,11 +52,10 @@ export async function createRepository(restic: Restic, name: RepositoryName): Pr
 }
 
 /** The managers' records replace the index. */
-async function createHeldRepository(restic: Restic, replaceKey: () => Promise<void>): Promise<ResticSnapshot[]> {
-  const snapshots = await ignoreMissingRepository(probeRepository(restic));
-  if (!snapshots) await restic.init();
-  await replaceKey();
-  return snapshots ?? [];
+async function createHeldRepository(restic: Restic, holder: HolderClient): Promise<ResticSnapshot[]> {
+  if (await holder.hasRepository()) return probeRepository(restic);
+  await writeEmptyRepository(holder, restic.container.target.credentials?.password ?? '');
+  return [];
 }
 
 async function addToIndex(restic: Restic, { clusterId, volumeId }: RepositoryName): Promise<void> {

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { rewrapKey } from '../../agent/backups/held/key.js';
+import { rewrapKey } from '../../agent/backups/key-file.js';
 import { resticProgram } from '../images/restic.js';
 import { must } from '../lab/run.js';
 
@@ -11,7 +11,7 @@ export async function initWithCheapKey(repository: string, passwordFile: string)
   await must([await resticProgram(), '--no-cache', '--repo', repository, '--password-file', passwordFile, 'init']);
   const keys = join(repository, 'keys');
   const path = join(keys, readdirSync(keys)[0] ?? '');
-  const file = await rewrapKey(readFileSync(path), readFileSync(passwordFile, 'utf8'));
+  const file = await rewrapKey(readFileSync(path, 'utf8'), readFileSync(passwordFile, 'utf8'));
   if (!file) throw new Error(`cannot open ${path}`);
   writeFileSync(join(keys, createHash('sha256').update(file).digest('hex')), file);
   rmSync(path);

@@ -40,6 +40,10 @@ export const resticLimits = {
   restic_lock_dead_ms: 8 * 60_000,
   /** A backup that waits for the lock of another restic process checks the lock this often. */
   restic_lock_poll_ms: 10_000,
+  /** The key files of a folder's repository are read and opened within this time, or else left to restic. */
+  restic_link_ms: 5_000,
+  /** A node remembers this many opened key files. */
+  restic_keys_max: 1024,
   /** An integrity check of a repository reads a tenth of a backup's size, but at least this much. */
   restic_check_bytes_min: 1024 ** 3,
   /** The repositories of the built-in target and their private copies together take at most this share of a disk. */

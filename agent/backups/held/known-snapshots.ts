@@ -17,9 +17,20 @@ export class KnownSnapshots {
     if (this.#listings.size > limits.held_listings_max) this.#listings.delete(oldest);
   }
 
+  /** Adds one that this node has just stored. */
+  add(repositoryId: string, snapshot: ResticSnapshot): void {
+    const known = this.get(repositoryId);
+    if (known) this.record(repositoryId, [...known, snapshot]);
+  }
+
+  /** Snapshots may have been added or removed since. */
+  get(repositoryId: string): ResticSnapshot[] | undefined {
+    return this.#listings.get(repositoryId);
+  }
+
   /** Returns undefined if restic is needed: for a snapshot that it has not yet listed, or to tell why there is none. */
   async list(repositoryId: string, client: HolderClient): Promise<ResticSnapshot[] | undefined> {
-    const known = this.#listings.get(repositoryId);
+    const known = this.get(repositoryId);
     if (!known) return undefined;
     const names = new Set(await client.list('snapshots'));
     const present = known.filter(({ id }) => names.has(id));

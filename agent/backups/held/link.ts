@@ -2,10 +2,11 @@
 import { request, type IncomingMessage } from 'node:http';
 import { duplexPair, type Duplex } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import { getErrorMessage, swarmError } from '../../../lib/errors.js';
+import { getErrorMessage, hasCode, swarmError } from '../../../lib/errors.js';
 import type { RepositoryGrant } from '../../../model/volume/calls/holder.js';
 import type { ListedFile, StoredFileType } from '../../holder/repositories.js';
 import { ROOM_PATH, type RepositoryRoom } from '../../holder/session.js';
+import { HOLDER_STATUS } from '../output.js';
 
 /** Makes `stream` a connection to the repository. The stream is closed if that fails, and when the grant ends. */
 export type LinkToHolder = (grant: RepositoryGrant, stream: Duplex) => void;
@@ -33,7 +34,7 @@ async function* limitBody(body: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   }
 }
 
-/** Makes the few requests for which no restic is needed. All methods throw HOLDER_AWAY. */
+/** Makes the few requests for which no restic is needed. All methods throw HOLDER_AWAY or HOLDER_FULL. */
 export class HolderClient {
   readonly #link: LinkToHolder;
   readonly #grant: RepositoryGrant;
@@ -53,8 +54,25 @@ export class HolderClient {
     return JSON.parse((await this.send('GET', ROOM_PATH)).toString()) as RepositoryRoom;
   }
 
+  async hasRepository(): Promise<boolean> {
+    return (await this.#request('HEAD', '/config')) !== undefined;
+  }
+
+  /** A snapshot that is missing is no error. */
+  async deleteSnapshot(id: string): Promise<void> {
+    await this.#request('DELETE', `/snapshots/${id}`);
+  }
+
   /** Returns the body of the response. */
-  async send(method: 'GET' | 'POST' | 'DELETE', path: string, body?: Buffer): Promise<Buffer> {
+  async send(method: 'GET' | 'POST', path: string, body?: Buffer): Promise<Buffer> {
+    const answer = await this.#request(method, path, body);
+    if (answer) return answer;
+    throw swarmError('HOLDER_AWAY', { node: this.#grant.holderName, detail: 'their repository is gone' });
+  }
+
+  /** Returns undefined if the file is missing. */
+  async #request(method: string, path: string, body?: Buffer): Promise<Buffer | undefined> {
+    const node = this.#grant.holderName;
     const [near, far] = duplexPair();
     const signal = this.#signal;
     far.on('close', () => near.destroy());
@@ -66,11 +84,16 @@ export class HolderClient {
           .on('error', reject)
           .end(body);
       });
-      if (response.statusCode !== 200) throw new Error(response.statusMessage);
+      const { statusCode, statusMessage = '' } = response;
+      if (statusCode === 404) return undefined;
+      if (statusCode === 507)
+        throw swarmError('HOLDER_FULL', { node, detail: statusMessage.replace(HOLDER_STATUS, '') });
+      if (statusCode !== 200) throw new Error(statusMessage);
       return await buffer(limitBody(response));
     } catch (cause) {
       signal.throwIfAborted();
-      throw swarmError('HOLDER_AWAY', { node: this.#grant.holderName, detail: getErrorMessage(cause) }, { cause });
+      if (hasCode(cause, 'HOLDER_FULL')) throw cause;
+      throw swarmError('HOLDER_AWAY', { node, detail: getErrorMessage(cause) }, { cause });
     } finally {
       far.destroy();
     }

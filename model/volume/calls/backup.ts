@@ -27,8 +27,8 @@ export interface ResticRepository {
 
 /**
  * A "pool" is a named group of restic containers that a node keeps running between calls. Calls that name the same pool
- * may reuse each other's containers. The result then has `pooled: true`, and the caller must finish with
- * `backup-close-pool`.
+ * may reuse each other's containers. If one stays, the result has `pooled: true`, and the caller must finish
+ * with `backup-close-pool`.
  */
 export interface PooledRequest {
   pool?: string | undefined;
@@ -197,6 +197,11 @@ export interface BackupCalls {
        * 3. The node reads the volume, and sends another byte.
        */
       onCue?: boolean;
+      /**
+       * The caller can send its upload again. So the node does not first look for locks, and throws REPOSITORY_LOCKED
+       * even for a stale one. The caller then repeats the call without this flag.
+       */
+      isRepeatable?: boolean;
       before?: ContainerExecRequest;
       /**
        * A command that runs after the backup, as `before` runs before it. It also runs if the call fails, or its
@@ -264,8 +269,11 @@ export interface BackupCalls {
   };
   /** Asks the Redis in a task's container to save, and waits for it. `obstacle` is why it has not saved, or "". */
   'backup-save-memory': { request: { containerId: string }; result: { obstacle: string } };
-  /** Removes the containers of a pool. */
-  'backup-close-pool': { request: { pool: string }; result: object };
+  /**
+   * Removes the containers of a pool, and returns when none mounts a volume any more. With `keepsOne`, the pool will
+   * get further calls, and must be closed again.
+   */
+  'backup-close-pool': { request: { pool: string; keepsOne?: boolean }; result: object };
   /** Returns the node's time, in RFC 3339. */
   'backup-clock': { request: Record<string, never>; result: { time: string } };
   /**
