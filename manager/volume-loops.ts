@@ -52,7 +52,7 @@ export function createVolumeLoops(options: VolumeLoopOptions): LeaderLoop[] {
     backup: createBackupProcedure({ ...options, callNode }),
     restore: createRestoreProcedure({ ...options, callNode }),
     test: createRestoreTestProcedure({ ...options, callNode }),
-    'set backup': createSetBackupProcedure(callNode),
+    'set backup': createSetBackupProcedure(callNode, options.localManager.nodeId),
     'set restore': createSetRestoreProcedure({ ...options, callNode }),
     move: createMoveProcedure(callNode, options.pullOrCopy),
   };

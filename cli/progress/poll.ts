@@ -16,17 +16,23 @@ export interface PollResult<Line = ProgressLine> {
   lines: readonly Line[];
 }
 
+const EAGER_PAUSE_MIN: Millis = 50;
+/** Of the time that has passed. */
+const EAGER_SHARE = 0.04;
+
 /**
  * Calls `check` every `pause` milliseconds until it reports `done`, until Ctrl-C, or until `deadline` (on the monotonic
- * clock). Keeps polling while no manager can respond.
+ * clock). Keeps polling while no manager can respond. With `isEager`, the first pauses are shorter, for work that often
+ * ends within a second.
  */
 export async function poll(
   app: App,
   display: ProgressDisplay,
   check: () => Promise<PollResult>,
-  { deadline = Infinity, pause = 500 }: { deadline?: Millis; pause?: Millis } = {},
+  { deadline = Infinity, pause = 500, isEager = false }: { deadline?: Millis; pause?: Millis; isEager?: boolean } = {},
 ): Promise<PollOutcome> {
   const { clock } = app.io;
+  const startedAt = clock.monotonic();
   const interrupt = new AbortController();
   const removeListener = app.io.onInterrupt(() => interrupt.abort());
   try {
@@ -35,7 +41,8 @@ export async function poll(
       display.show(result.lines);
       if (result.done) return 'done';
       if (clock.monotonic() >= deadline) return 'late';
-      await sleep(clock, pause, interrupt.signal);
+      const eagerPause = Math.max(EAGER_PAUSE_MIN, EAGER_SHARE * (clock.monotonic() - startedAt));
+      await sleep(clock, isEager ? Math.min(pause, eagerPause) : pause, interrupt.signal);
     }
     return 'interrupted';
   } catch (error) {

@@ -6,7 +6,7 @@ import { jsonOf } from '../../testing/results.js';
 
 test('stack backup and restore: a dry run begins nothing, and JSON has the set or a code', async (t) => {
   const { api } = await SetWorld.open();
-  const ended = { id: 'o1', kind: 'backup', state: 'succeeded', suspect: false, set: {} };
+  const ended = { id: 'o1', kind: 'backup', state: 'succeeded', suspect: false, set: { id: 's0' } as object };
   const set = { id: 's1', stack: 'shop', time: '2026-01-02T03:04:05Z' };
   const fake = await FakeSwarm.start({
     PreviewStackBackup: ({ stack }: { stack: string }) => api.previewBackup(stack),
@@ -22,11 +22,11 @@ test('stack backup and restore: a dry run begins nothing, and JSON has the set o
   const { out } = await fake.swarm(['stack', 'backup', '--dry-run', 'shop']);
   assert.match(out, /^Would back up stack shop to vault\n\+ volume shop_a .*method stop\)\n\+ volume shop_b /);
   assert.deepEqual([await end('backup --dry-run other'), fake.sent('BackupStack')], [['NOT_FOUND', undefined], []]);
-  assert.deepEqual(await end('backup shop'), ['succeeded', 'o1']);
+  assert.deepEqual(await end('backup shop'), ['succeeded', 's0']);
   ended.suspect = true;
-  assert.deepEqual(await end('backup shop'), ['BACKUP_STORED_SUSPECT', 'o1']);
-  ended.set = { missing_volumes: [{ id: 'shop_b', reason: 'its node h2 is not ready' }] };
-  assert.deepEqual(await end('backup shop'), ['BACKUP_STORED_PARTIAL', 'o1']);
+  assert.deepEqual(await end('backup shop'), ['BACKUP_STORED_SUSPECT', 's0']);
+  ended.set = { id: 's0', missing_volumes: [{ id: 'shop_b', reason: 'its node h2 is not ready' }] };
+  assert.deepEqual(await end('backup shop'), ['BACKUP_STORED_PARTIAL', 's0']);
   Object.assign(ended, { kind: 'restore', suspect: false });
   assert.deepEqual(await end('restore --dry-run shop'), ['planned', 's1']);
   assert.deepEqual(await end('restore shop'), ['RESTORE_UNCONFIRMED', 's1']);

@@ -21,6 +21,7 @@ export const addCommand: AddCommand = (command, app) => {
       `
 Stores a backup set: all volumes as of one moment, with the services, secrets, configs, project files and built images.
 It goes to the nodes, with a short freeze of the tasks that write, or to the target of the stack's x-backup.
+If the method is freeze and nothing has changed, the last set counts as one of now.
 A set is partial if it lacks a volume that cannot be backed up, and suspect if one has shrunk to less than a quarter.
 Both are stored, but the exit code is 1.
 

@@ -48,7 +48,7 @@ async function waitForResult(app: App, stack: string, id: string, flags: FollowF
       lines: renderOperation(io, stack, (amount) => describeStackOperationProgress(operation, amount)),
     };
   };
-  if (!flags.detach) await poll(app, chooseDisplay(app, flags), check, { pause: 250 });
+  if (!flags.detach) await poll(app, chooseDisplay(app, flags), check, { pause: 250, isEager: true });
   const { result } = latest;
   app.result.add({ stack, ...(result ? toOperationFields(result) : { status: 'running', operation: id }) });
   if (!result) {
@@ -62,7 +62,7 @@ async function waitForResult(app: App, stack: string, id: string, flags: FollowF
   const summary = describeStackOperationOutcome(result.kind === 'test' ? result.set.stack : stack, result);
   app.warn(result.warnings.map((text) => createWarning('set_report', text)));
   if (result.state !== 'succeeded') return app.fail(createOperationError(result, summary));
-  if (result.kind === 'backup') app.result.add({ set: id });
+  if (result.kind === 'backup') app.result.add({ set: result.set.id });
   if (result.kind === 'backup' && isPartialSet(result.set)) {
     app.result.add({ missingVolumes: listMissingNames(result.set) });
     const advice = [

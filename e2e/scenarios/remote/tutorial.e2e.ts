@@ -133,7 +133,10 @@ test('tutorial: from three bare hosts to a shop that survives the loss of its da
   });
 
   await chapter('the backup can be restored', async () => {
-    assert.match(await type(printed('## 6. Test the backup')), /stored the backup set[^]*can be restored/);
+    assert.match(
+      await type(printed('## 6. Test the backup')),
+      /(stored|nothing has changed since) the backup set[^]*can be restored/,
+    );
   });
 
   await chapter('a release is shipped, and rolled back by hand, without a failed request', async () => {

@@ -48,7 +48,7 @@ const EXPECTED: [string, string[]][] = [
   ['volume restore --test shop_files', ['snapshots', 'restore']],
   ['volume restore --yes shop_files', ['snapshots', 'restore']],
   ['stack backup shop', ['snapshots', TWO_PASSES, `${CREATE}, backup, ${CONFIRM}, check, prune`]],
-  ['stack backup shop', ['snapshots', TWO_PASSES, `snapshots, backup, ${CONFIRM}`]],
+  ['stack backup shop', [`snapshots, backup, ${CONFIRM}`, TWO_PASSES]],
   ['stack backups shop', ['snapshots, snapshots']],
   ['stack restore --test shop', SET_RESTORE],
   ['stack restore --yes shop', SET_RESTORE],

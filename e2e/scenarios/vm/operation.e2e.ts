@@ -53,7 +53,7 @@ test('operation: on a real kernel, under systemd, a site is backed up and surviv
   await chapter('with no target, a set is stored on the host, and restored', async () => {
     // An emulated freeze may outlast the default limit, which only a target's settings can raise.
     await shop.swarm('stack stop shop');
-    assert.match(await shop.swarm('stack backup shop'), /stored the backup set/);
+    assert.match(await shop.swarm('stack backup shop'), /(stored|nothing has changed since) the backup set/);
     assert.match(await shop.swarm('status || :'), /everything \(backup on the same host\): .*shop_stopped/);
     await machine.run('echo damaged >/var/lib/docker/volumes/shop_stopped/_data/notes');
     await shop.swarm('stack restore --yes shop');

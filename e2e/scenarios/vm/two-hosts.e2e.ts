@@ -116,7 +116,7 @@ test('two hosts: an upgrade, WireGuard, a move, NFS, a backup set and a power cu
 
   await chapter('a backup set on NFS returns the data of its moment', async () => {
     await shop.visit('h1', 'data', 'before');
-    assert.match(await shop.swarm('stack backup shop'), /stored the backup set/);
+    assert.match(await shop.swarm('stack backup shop'), /(stored|nothing has changed since) the backup set/);
     await shop.visit('h1', 'data', 'after');
     await shop.swarm('stack restore --yes shop');
     assert.deepEqual(await shop.awaitNotes('h1', 'data'), ['old', 'before']);

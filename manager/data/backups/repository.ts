@@ -5,7 +5,7 @@ import { getErrorMessage, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { formatMillis } from '../../../lib/units.js';
 import { runWithTimeout, type TimeLimit } from '../../../lib/timeout.js';
-import { BUILT_IN_TARGET } from '../../../model/volume/built-in.js';
+import { BUILT_IN_TARGET, isBuiltIn } from '../../../model/volume/built-in.js';
 import type { ResticRepository, StoredBackup } from '../../../model/volume/calls/backup.js';
 import { formatRepositoryAddress, formatRepositoryFolder } from '../../../model/volume/repository.js';
 import { buildDefaultRetention } from '../../../model/volume/retention.js';
@@ -134,6 +134,20 @@ export function isCheckDue({ checked_at: last, unpruned_bytes, last_bytes }: Bac
   if (last === '' || Math.abs(now - parseTime(last)) >= limits.backup_check_ms) return true;
   return unpruned_bytes >= Math.max(limits.backup_prune_bytes_min, limits.backup_prune_factor * last_bytes);
 }
+
+/**
+ * Whether the first check of a repository is left to the next scheduled backup, so that no user waits for it. Only the
+ * built-in target gets one within minutes. `earlier` are the repository's backups, which show if that has not come.
+ */
+export const mayPostponeCheck = (
+  { target, automatic, earlier }: { target: string; automatic: boolean; earlier: readonly { time: string }[] },
+  { checked_at }: BackupStatus,
+  now: Millis,
+): boolean =>
+  isBuiltIn({ target }) &&
+  !automatic &&
+  checked_at === '' &&
+  earlier.every(({ time }) => now - parseTime(time) < limits.default_backup_grace_ms);
 
 /** Prunes and checks the repository. If that fails, the next backup tries again, and the current backup stays good. */
 export async function checkRepository(

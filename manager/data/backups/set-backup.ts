@@ -15,13 +15,17 @@ import { MultiVolumeBackup, type MultiVolumeBackupOptions } from './multi-volume
 import { withResticPool } from './pool.js';
 import { createBackupTimeLimit, withBackupStatus } from './repository.js';
 
-export const createSetBackupProcedure = (callNode: CallNode): VolumeProcedure => ({
+/** The set's own snapshot follows on the leader's node, in the same pool. */
+export const createSetBackupProcedure = (callNode: CallNode, leaderId: string): VolumeProcedure => ({
   run: async (run) => {
     const policy = findStackBackupPolicy(run.view.services.byStack(run.operation.stack), run.view.cluster());
     if (!policy) throw swarmError('CANCELLED', { why: 'the stack is no longer backed up' });
     return runWithTimeout(run.clock, createBackupTimeLimit('backup', getBackupTimeout(policy), run.signal), (signal) =>
-      withResticPool({ callNode, clock: run.clock }, run.operation.id, (pooled) =>
-        backUpSetVolumes(run, { callNode: pooled.callNode, signal, maxPause: policy.max_pause }),
+      withResticPool(
+        { callNode, clock: run.clock },
+        run.operation.id,
+        (pooled) => backUpSetVolumes(run, { callNode: pooled.callNode, signal, maxPause: policy.max_pause }),
+        ({ isStored }) => (isStored ? leaderId : undefined),
       ),
     );
   },
@@ -29,7 +33,10 @@ export const createSetBackupProcedure = (callNode: CallNode): VolumeProcedure =>
     isRoundGivenUp(error) ? withOperationResult(volume, { round: 'given_up' }) : volume,
 });
 
-async function backUpSetVolumes(run: VolumeOperationRun, options: MultiVolumeBackupOptions): Promise<ProcedureResult> {
+async function backUpSetVolumes(
+  run: VolumeOperationRun,
+  options: MultiVolumeBackupOptions,
+): Promise<ProcedureResult & { isStored: boolean }> {
   const { id, stack, previous_set: previous } = run.operation;
   const stackOperation = run.view.stackBackups.get(stack)?.operation;
   if (stackOperation?.id !== id) throw swarmError('CANCELLED', { why: 'the operation has ended' });
@@ -48,8 +55,10 @@ async function backUpSetVolumes(run: VolumeOperationRun, options: MultiVolumeBac
     throw error;
   });
   await recordSkips(run, backup);
+  const isStored = parts.some(({ confirmed }) => confirmed);
   return {
-    message: parts.some(({ confirmed }) => confirmed)
+    isStored,
+    message: isStored
       ? `stored its part of the backup set ${id}`
       : `nothing has changed since the backup set ${previous}`,
     warnings: parts.flatMap((part) => part.backup.warnings),

@@ -39,6 +39,7 @@ import {
   isCheckDue,
   isNewRepository,
   isPruneDue,
+  mayPostponeCheck,
   pruneRepository,
   withBackupStatus,
   withGoodBackup,
@@ -219,9 +220,11 @@ export class VolumeBackup {
 
   /** Prunes and checks the repository if that is due, and returns what it has found. */
   async checkRepositoryIfDue(): Promise<Partial<BackupStatus>> {
-    const { volume, clock, signal } = this.run;
-    const { repository } = this.plan;
-    const isChecked = isCheckDue(withRepository(volume.backup_status, repository), clock.now());
+    const { volume, operation, clock, signal } = this.run;
+    const { repository, policy } = this.plan;
+    const status = withRepository(volume.backup_status, repository);
+    const backup = { target: policy.target, automatic: operation.automatic, earlier: this.#earlierGoodBackups };
+    const isChecked = isCheckDue(status, clock.now()) && !mayPostponeCheck(backup, status, clock.now());
     if (!isChecked && !isPruneDue(repository, this.#withUpload(volume.backup_status))) return {};
     this.run.report({ step: 'checking the repository' });
     const caller = { callNode: this.#callNode, clock, signal, nodeId: volume.node_id };

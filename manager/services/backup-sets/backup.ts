@@ -48,6 +48,7 @@ import {
   getClusterId,
   isCheckDue,
   isNewRepository,
+  mayPostponeCheck,
   createBackupTimeLimit,
   withGoodBackup,
   withRepository,
@@ -104,7 +105,7 @@ export async function backUpStack(execution: StackOperationRun): Promise<string>
       results.find(({ state }) => state === 'succeeded'),
     );
     const unchanged = results.find(({ round }) => round === 'unchanged');
-    if (reason === undefined && unchanged) return keepPreviousSet(execution, unchanged);
+    if (reason === undefined && unchanged) return keepPreviousSet(execution, unchanged, storedSets ?? []);
     if (reason === undefined) await collectResults(execution, results, nodeWarnings);
     else if (attempt < limits.set_attempts_max) await execution.advance(() => ({ operation: { phase: 'preparing' } }));
     else throw swarmError('STACK_BACKUP_IMPOSSIBLE', { stack: execution.stack, why: reason });
@@ -112,7 +113,7 @@ export async function backUpStack(execution: StackOperationRun): Promise<string>
   const progress = new BackupImageProgress(execution);
   storedSets ??= await listStoredSets(execution, execution.operation.set);
   await storeSet(execution, progress, storedSets).finally(() => progress.end());
-  await checkRepositoryIfDue(execution);
+  await checkRepositoryIfDue(execution, storedSets);
   const { set, volumes } = execution.operation;
   const flaws = [
     ...(set.suspect ? ['is suspect'] : []),
@@ -192,8 +193,10 @@ async function startVolumeBackups(execution: StackOperationRun): Promise<BackupS
       if (isBuiltIn(set) && setVolumes.some((volume) => lacksRepository(view, volume))) return {};
       const volumes = setVolumes.map((volume) => toBackupSetVolume(view, volume));
       const { partial_set, status } = execution.record;
+      // The set before an upgrade is the way back, and is kept by its own age.
+      const mayKeep = automatic || (!accept && !precedes_upgrade && missing.length === 0);
       const previous =
-        automatic && isAsInLastSet(execution, volumes, missing)
+        mayKeep && isAsInLastSet(execution, volumes, missing)
           ? keptSets.find((kept) => kept.id === (missing.length > 0 ? partial_set?.id : status.last_snapshot))
           : undefined;
       const input = {
@@ -247,6 +250,7 @@ function isAsInLastSet(
 async function keepPreviousSet(
   execution: StackOperationRun,
   { previous_set, moment, warnings }: VolumeOperation,
+  storedSets: readonly BackupSet[],
 ): Promise<string> {
   const renew = ({ status, partial_set }: StackBackup): Partial<StackBackup> =>
     partial_set?.id === previous_set
@@ -256,7 +260,7 @@ async function keepPreviousSet(
     record: renew(execution.record),
     operation: { set: { ...execution.operation.set, id: previous_set }, warnings },
   }));
-  await checkRepositoryIfDue(execution);
+  await checkRepositoryIfDue(execution, storedSets);
   return `nothing has changed since the backup set ${previous_set} in ${execution.operation.set.target}`;
 }
 
@@ -343,7 +347,12 @@ async function storeSet(
           create: isNewRepository(execution.record.status, repository),
           source: { kind: 'set' } as const,
         };
-        const { snapshot } = await callNode(nodeId, 'backup-store', request, { signal, upload: writeArchive() });
+        const store = (isRepeatable: boolean) =>
+          callNode(nodeId, 'backup-store', { ...request, isRepeatable }, { signal, upload: writeArchive() });
+        const { snapshot } = await store(true).catch((error: unknown) => {
+          if (!hasCode(error, 'REPOSITORY_LOCKED')) throw error;
+          return store(false);
+        });
         // This write fails if another manager has become the leader, so a former leader never confirms a snapshot.
         await execution.advance(() => ({ record: { status: withRepository(execution.record.status, repository) } }));
         const upgradeSets = listRetainedUpgradeSets(execution.record, clock.now()).map(({ id }) => id);
@@ -392,9 +401,9 @@ const formatVolumeList = (manifest: SetManifest): string =>
     )
     .join('');
 
-async function checkRepositoryIfDue(execution: StackOperationRun): Promise<void> {
-  const { status } = execution.record;
-  if (!isCheckDue(status, execution.context.now)) return;
+async function checkRepositoryIfDue(execution: StackOperationRun, earlier: readonly BackupSet[]): Promise<void> {
+  const [{ status }, { set, automatic }, { now }] = [execution.record, execution.operation, execution.context];
+  if (!isCheckDue(status, now) || mayPostponeCheck({ target: set.target, automatic, earlier }, status, now)) return;
   for (const repository of listSetDestinations(execution.view, execution.operation.set)) {
     const { found, warnings } = await checkRepository(execution.caller, repository, status);
     await execution.advance(() => ({

@@ -46,6 +46,15 @@ test('changed data is stored each quarter of an hour, and unchanged data only co
   assertEvery(world.nodes.requests('backup-confirm'), ({ keep }) => keep.last === 2 && keep.daily === 7);
 });
 
+test("a user's first set waits for no check of its repositories, which the next turn makes", async () => {
+  const world = await DefaultWorld.open();
+  await world.write('first');
+  assert.match(await world.sets.backUp(), /^succeeded: stored the backup set/);
+  assert.equal(countCalls(world, 'backup-check'), 0);
+  await world.pass(16 * MINUTE);
+  assert.equal(countCalls(world, 'backup-check'), 2);
+});
+
 test('stacks take their turns at different minutes', () => {
   const cluster = makeCluster({ id: 'c', feature_level: 24 });
   const schedules = ['shop', 'blog', 'wiki', 'git', 'mail', 'photos'].map((stack) => {

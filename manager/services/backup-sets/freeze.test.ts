@@ -84,6 +84,27 @@ test('a scheduled set is made only if the data or the stack has changed', async 
   assert.deepEqual([world.nodes.good('c/shop_a').at(-1), world.nodes.good('c/shop_b').length], ['later', 3]);
 });
 
+test("a user's set of an unchanged stack is the last one, unless it accepts a change or the target has lost that", async () => {
+  const world = await SetWorld.open({ method: 'freeze', schedule: '@never' });
+  await world.backUp();
+  const { last_snapshot: id } = world.record().status;
+  assert.equal(await world.backUp(), `succeeded: nothing has changed since the backup set ${id} in vault`);
+  assert.deepEqual([countSets(world), world.record().history.at(-1)?.set.id], [1, id]);
+  assert.match(await world.backUp(true), /^succeeded: stored the backup set/);
+  world.nodes.repositories.get('c/shop_b')?.pop();
+  assert.match(await world.backUp(), /^succeeded: stored the backup set/);
+});
+
+test("a set's archive is sent again after it has met a lock, which the node may then remove", async () => {
+  const world = await SetWorld.open({ method: 'freeze' });
+  world.nodes.before = (_name, request) => {
+    if (!('isRepeatable' in request) || !request.isRepeatable) return undefined;
+    throw swarmError('REPOSITORY_LOCKED', { address: 'vault', holder: 'another restic', advice: 'Try again' });
+  };
+  assert.match(await world.backUp(), /^succeeded: stored the backup set/);
+  assert.equal(countSets(world), 1);
+});
+
 test('a volume is frozen while the writers of a volume with "stop" are stopped, even if it seemed unchanged', async () => {
   const world = await SetWorld.open({ method: 'freeze' });
   const stack_backup = { target: 'vault', method: 'freeze' } as const;

@@ -3,7 +3,7 @@
  * including its data. Touches only the copy's objects, which have COPY_LABEL, and is idempotent. `run` is the test in
  * progress: `run.operation` is its stored record, and `run.advance` commits one transaction.
  */
-import { sleep, SECOND } from '../../../lib/clock.js';
+import { sleep, type Millis } from '../../../lib/clock.js';
 import { hasCode, getErrorMessage } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { COPY_LABEL, STACK_LABEL } from '../../../model/labels.js';
@@ -17,6 +17,9 @@ import { createConfigApi, createSecretApi } from '../requests/payload-api.js';
 import { listMountedVolumeNames } from './restore-plan.js';
 import { stopStackServices } from './restore.js';
 import type { StackOperationRun } from './stack-run.js';
+
+/** An upgrade may wait for the removal. */
+const RETRY_DELAY: Millis = 200;
 
 type Labelled = { id: string; spec: { name: string; labels: Record<string, string> } };
 
@@ -88,7 +91,7 @@ async function removeVolume(
   { options: { callNode, clock }, signal }: StackOperationRun,
   { name, nodeId }: { name: string; nodeId: string },
 ): Promise<void> {
-  for (const deadline = clock.monotonic() + limits.set_removal_ms; ; await sleep(clock, SECOND, signal)) {
+  for (const deadline = clock.monotonic() + limits.set_removal_ms; ; await sleep(clock, RETRY_DELAY, signal)) {
     try {
       return void (await callNode(nodeId, 'volume-remove', { name }, { signal }));
     } catch (error) {

@@ -50,6 +50,8 @@ interface Options {
   random: Random;
   callNode: CallNode;
   log: Log;
+  /** That of this manager. */
+  identity: { current: { nodeId: string } };
 }
 
 type RequestContext = Pick<ClusterCall, 'author' | 'signal'>;
@@ -116,14 +118,23 @@ export class BackupSetApi {
     const { allow_egress, drop_constraints, test } = request;
     const stack = resolveDestination(request);
     ensureStackAllows(getStackRecord(view, stack), 'restore');
-    const response = await this.#withRepositoryAccess(stack, signal, (caller) => this.#plan(request, stack, caller));
-    const { set, replaces } = response;
-    if (request.dry_run || (replaces && !request.replace && !test)) return response;
+    const id = generateOperationId(random);
+    const { nodeId: leaderId } = this.#options.identity.current;
+    const isStarted = ({ replaces }: RestoreStackResponse): boolean =>
+      !request.dry_run && (!replaces || request.replace || test);
+    // The operation reads the set again, on the leader's node and in the pool of this name.
+    const response = await withResticPool(
+      this.#createCaller(signal, leaderId),
+      id,
+      (caller) => this.#plan(request, stack, caller),
+      (plan) => (isStarted(plan) ? leaderId : undefined),
+    );
+    if (!isStarted(response)) return response;
 
     const input = {
-      id: generateOperationId(random),
+      id,
       kind: test ? 'test' : 'restore',
-      set,
+      set: response.set,
       allow_egress,
       drop_constraints,
       data_only: request.data_only ?? null,
@@ -241,8 +252,11 @@ export class BackupSetApi {
     signal: AbortSignal,
     read: (caller: RepositoryCaller) => Promise<Result>,
   ): Promise<Result> {
-    const caller = { ...this.#options, signal, nodeId: chooseNodeToReadTarget(this.#options.store.view).id };
-    return withResticPool(caller, `sets ${stack}`, read);
+    return withResticPool(this.#createCaller(signal), `sets ${stack}`, read);
+  }
+
+  #createCaller(signal: AbortSignal, preferredNodeId = ''): RepositoryCaller {
+    return { ...this.#options, signal, nodeId: chooseNodeToReadTarget(this.#options.store.view, preferredNodeId).id };
   }
 }
 

@@ -8,6 +8,7 @@ import { buffer } from 'node:stream/consumers';
 import { readTarEntries, type TarEntry } from '../../../engine/archives/tar-entries.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
+import { resolvesWithin } from '../../../lib/timeout.js';
 import type { BackupSet, SetManifest } from '../../../proto/types.js';
 import { resolveAnyTarget } from '../../data/backups/built-in/target.js';
 import type { RepositoryCaller } from '../../data/backups/repository.js';
@@ -18,6 +19,8 @@ import { migrateManifest } from './migrations/manifest.js';
 import { openManifest } from './seal.js';
 
 export const MANIFEST_FILE = 'manifest.sealed';
+/** What is read beyond the needed part, in the hope of reaching the end. A new container would cost more. */
+const SHORT_REST = { bytes: 2 ** 20, ms: 500 };
 
 /**
  * Calls `consume` with the decrypted manifest and the remaining entries. The download ends when `consume` returns.
@@ -55,7 +58,7 @@ export async function readBackupSet<Result>(
 
 async function* download(
   view: StoreView,
-  { callNode, nodeId, signal: callerSignal }: RepositoryCaller,
+  { callNode, clock, nodeId, signal: callerSignal }: RepositoryCaller,
   backupSet: BackupSet,
 ): AsyncGenerator<Buffer> {
   const finished = new AbortController();
@@ -74,10 +77,17 @@ async function* download(
     (error: Error) => stream.destroy(error),
   );
   try {
-    yield* stream as AsyncIterable<Buffer>;
+    yield* stream.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>;
   } finally {
+    // A call that is aborted costs the pool its container.
+    await resolvesWithin(clock, SHORT_REST.ms, Promise.allSettled([discardShortRest(stream)]));
     finished.abort();
   }
+}
+
+async function discardShortRest(stream: AsyncIterable<Buffer>): Promise<void> {
+  let bytes = 0;
+  for await (const chunk of stream) if ((bytes += chunk.length) > SHORT_REST.bytes) return;
 }
 
 /** Replaces the target's name throughout the manifest, since a new cluster may know the target by another name. */

@@ -77,10 +77,10 @@ export class SetWorld {
     const procedures = {
       backup: createBackupProcedure(options),
       restore: createRestoreProcedure({ ...options, ...NO_PULLS }),
-      'set backup': createSetBackupProcedure(options.callNode),
+      'set backup': createSetBackupProcedure(options.callNode, options.nodeId),
       'set restore': createSetRestoreProcedure({ ...options, ...NO_PULLS }),
     };
-    this.api = new BackupSetApi(options);
+    this.api = new BackupSetApi({ ...options, identity: { current: options } });
     this.loops = [
       new VolumeOperationLoop({ ...options, procedures }),
       new BackupSetLoop(options),
