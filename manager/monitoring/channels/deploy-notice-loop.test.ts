@@ -4,6 +4,7 @@ import { silentLog } from '../../../lib/log.js';
 import { makeAlertChannel } from '../../../proto/alert-objects.js';
 import { AlertWorld } from '../../testing/alerts.js';
 import { shop, type DeployWorld } from '../../testing/deploys.js';
+import { FollowWorld } from '../../testing/follows.js';
 import { DeployNoticeLoop, withKnownDeploys } from './deploy-notice-loop.js';
 
 function addChannel(world: DeployWorld, stack: string): Promise<void> {
@@ -48,6 +49,23 @@ test("a channel gets each later result of its stack's deploys once, also across 
   ]);
   assert.deepEqual(listMessages(world, 'blog'), []);
   assert.doesNotMatch(listMessages(world, 'ops').join(), /deploy_/);
+});
+
+test('a commit that gets no revision is told too, without its log or its question', async () => {
+  const follows = await FollowWorld.startDeployed();
+  const { world } = follows;
+  await addChannel(world, 'shop');
+  startLoop(world);
+  await follows.push('unbuildable', 'failed');
+  await follows.push('loses-data', 'awaits_consent');
+  await follows.push('v2', 'deployed');
+  await world.tick();
+  const advice = '\nUse "swarm stack follow shop" to see why.';
+  assert.deepEqual(listMessages(world, 'shop'), [
+    `deploy_failed stack shop: commit 756e627 "unbuildable" by Bo has failed before it changed a service (BUILD_FAILED)${advice}`,
+    `deploy_waiting stack shop: commit 6c6f736 "loses-data" by Bo waits for consent (EMPTY_DATA)${advice}`,
+    'deploy_succeeded stack shop: revision 2 is live',
+  ]);
 });
 
 test('a channel for deploys gets no alert', async () => {

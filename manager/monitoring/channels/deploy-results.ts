@@ -1,4 +1,10 @@
 /** What a channel for deploys is told about a stack. No text has the reason of a failure, which may quote a log. Pure. */
+import {
+  describeCommitVerdict,
+  listCommitVerdicts,
+  type CommitVerdict,
+  type CommitWaitReason,
+} from '../../../model/follow/verdict.js';
 import { formatRevisionTitle, isRevisionInProgress } from '../../../model/revision/stack-history.js';
 import type { Notice, StackRevision } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
@@ -15,12 +21,34 @@ export interface DeployResult extends Pick<Notice, 'rule' | 'labels' | 'title' |
   key: string;
 }
 
-/** Returns the results that the store still shows, oldest first. */
+/** The other waits end soon by themselves. */
+const LONG_WAITS: readonly (CommitWaitReason | undefined)[] = ['consent', 'paused', 'host', 'operation'];
+
+/** Returns the results that the store still shows: those of revisions, and of commits that have got none. */
 export function listDeployResults(view: StoreView, stack: string): DeployResult[] {
-  return view.stackRevisions
+  const follow = view.stackFollows.get(stack);
+  const commits = (follow ? listCommitVerdicts(follow) : [])
+    .filter(
+      ({ outcome, revision, waitsFor }) => revision === 0 && (outcome === 'failed' || LONG_WAITS.includes(waitsFor)),
+    )
+    .map((verdict) => describeCommit(stack, verdict));
+  const revisions = view.stackRevisions
     .byStack(stack)
     .filter((revision) => revision.cause !== 'found' && !isRevisionInProgress(revision))
     .map(describeRevision);
+  return [...revisions, ...commits.reverse()];
+}
+
+function describeCommit(stack: string, verdict: CommitVerdict): DeployResult {
+  const { commit, outcome, waitsFor = '', errorCode, since } = verdict;
+  const title = `stack ${stack}: ${describeCommitVerdict(verdict)}${errorCode && ` (${errorCode})`}`;
+  return {
+    key: `${stack} ${commit.id} ${since} ${waitsFor}`,
+    rule: outcome === 'failed' ? DEPLOY_RULES.failed : DEPLOY_RULES.waiting,
+    labels: { stack, commit: commit.id },
+    title,
+    text: `${title}\nUse "swarm stack follow ${stack}" to see why.`,
+  };
 }
 
 function describeRevision(revision: StackRevision): DeployResult {
