@@ -32,6 +32,8 @@ import { AutoUpdater, type AutoUpdaterOptions } from './services/auto-update/aut
 import { fetchHubDigest } from './services/images/docker-hub.js';
 import { Autoscaler } from './services/autoscale/autoscaler.js';
 import { BackupSetLoop } from './services/backup-sets/set-loop.js';
+import { createStatusPoster } from './services/commit-statuses/poster.js';
+import { CommitStatusLoop } from './services/commit-statuses/status-loop.js';
 import { createProxyQuery } from './services/deploys/proxies.js';
 import { FollowLoop } from './services/follows/follow-loop.js';
 import { ImageCleaner } from './services/images/cleaner.js';
@@ -123,6 +125,7 @@ export function createLeaderLoops(options: ManagerOptions, dependencies: LeaderL
     }),
     new BackupSetLoop({ ...asLeader, callNode, cache: images.cache, filesets, nodeId }),
     ...(followRunner ? [new FollowLoop({ ...asLeader, runner: followRunner, callNode, dial, nodeId })] : []),
+    new CommitStatusLoop({ ...asLeader, post: createStatusPoster(clock), confirmLead: () => raft.readBarrier() }),
     new CertificateLoop({
       ...asLeader,
       connect: createAcmeConnector(clock),

@@ -52,6 +52,7 @@ const MANAGER_LAYERS: Record<string, readonly string[]> = {
     'app-upgrades',
     'removals',
     'follows',
+    'commit-statuses',
     'questions',
     'advice',
   ],
