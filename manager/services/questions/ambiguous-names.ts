@@ -8,7 +8,9 @@ import { listClusterNetworks } from '../../../model/network/needs.js';
 import { createQuestion } from '../../../model/questions/question.js';
 import { computeNamingKey } from '../../../model/warnings/ambiguous-names.js';
 import type { ConfigReference } from '../../../proto/gen/swarm/v1/ConfigReference.js';
+import type { ServiceSpec } from '../../../proto/types.js';
 import { withStoredIds } from '../../rules/validate/against-stored.js';
+import type { StoreView } from '../../store/types.js';
 import type { QuestionRule } from './context.js';
 
 export const findNewAmbiguousNames: QuestionRule = ({ services, removed }, { view }) => {
@@ -20,7 +22,8 @@ export const findNewAmbiguousNames: QuestionRule = ({ services, removed }, { vie
   if (changed.length === 0) return [];
   const changedNames = changed.map(({ name }) => name);
   const replaced = new Set([...removed, ...changedNames]);
-  const stored = [...view.services.values()].map(({ spec }) => spec);
+  // The callers of a changed service share a network with it, and the other holders of its names one with a caller.
+  const stored = listNeighbors(view, [...changed, ...listNeighbors(view, changed)]);
   const lookups = {
     getNetworkName: (target: string) => view.networks.get(target)?.spec.name ?? target,
     readConfig: ({ config_name }: ConfigReference) => view.configs.byName(config_name)?.spec.data.toString() ?? '',
@@ -36,3 +39,12 @@ export const findNewAmbiguousNames: QuestionRule = ({ services, removed }, { vie
     return createQuestion('AMBIGUOUS_NAME', [name], text);
   });
 };
+
+/** Returns the stored services in the networks of `specs`. */
+function listNeighbors(view: StoreView, specs: readonly ServiceSpec[]): ServiceSpec[] {
+  const networks = new Set(
+    specs.flatMap((spec) => listClusterNetworks(spec.task_template).map(({ target }) => target)),
+  );
+  const services = new Set([...networks].flatMap((id) => [...view.services.byNetwork(id)]));
+  return [...services].map(({ spec }) => spec);
+}
