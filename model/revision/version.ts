@@ -23,8 +23,15 @@ export const isSameVersion = (a: ServiceSpec, b: ServiceSpec): boolean =>
  * Whether two task templates are equivalent. Versions that differ only in labels or update settings have equivalent
  * templates.
  */
-export const isSameTaskTemplate = (a: TaskSpec, b: TaskSpec): boolean =>
-  isSameMessage(normalizeTemplate(a), normalizeTemplate(b));
+export function isSameTaskTemplate(a: TaskSpec, b: TaskSpec): boolean {
+  if (a === b || equivalents.get(a) === b) return true;
+  const isSame = isSameMessage(normalizeTemplate(a), normalizeTemplate(b));
+  if (isSame && Object.isFrozen(a) && Object.isFrozen(b)) equivalents.set(a, b);
+  return isSame;
+}
+
+/** Stored templates never change, and the watch after a deploy compares the same ones every few seconds. */
+const equivalents = new WeakMap<TaskSpec, TaskSpec>();
 
 /**
  * Returns the specification for rolling a service back from `live` to the version of `earlier`. The current volume

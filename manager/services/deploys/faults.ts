@@ -263,10 +263,10 @@ function findCrashFault(evidence: ReleaseEvidence, revision: StackRevision): Rel
   const { view, now } = evidence;
   for (const service of listStackServices(view, revision.stack)) {
     const { id, spec } = service;
-    const isChanged = findLastTaskChange(view.serviceRevisions.byService(id))?.stack_revision === revision.number;
-    if (!isChanged || isJob(spec) || shouldHaveNoTasks(service)) continue;
+    if (isJob(spec) || shouldHaveNoTasks(service)) continue;
     const crashed = findLastingCrash(evidence, revision, service);
-    if (!crashed) continue;
+    if (!crashed || findLastTaskChange(view.serviceRevisions.byService(id))?.stack_revision !== revision.number)
+      continue;
     const text = `the tasks of service ${spec.name} fail: ${describeTaskFailure(crashed)}`;
     return { kind: 'crashes', service: spec.name, text, at: formatRfc3339(now) };
   }
