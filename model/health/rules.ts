@@ -14,6 +14,7 @@ import { listDeployedStacks } from '../revision/stack-history.js';
 import { listStackBackupProblems, listUnfinishedRestoreProblems } from '../stack/backup-health.js';
 import { listManagersBackupProblems, listVolumeBackupProblems } from '../volume/backup-health.js';
 import { createNodeNameLookup, formatVolumeRef } from '../volume/refs.js';
+import { getServedRoutes } from '../route/hosts.js';
 import { isStandby } from '../volume/standby.js';
 import { createBackupRule, type BackupHealthInput } from './backups.js';
 import { findBlockedUpdate } from './blocked-update.js';
@@ -306,14 +307,30 @@ export interface HealthScan {
   stacks: ReadonlyMap<string, StackHealthInput>;
 }
 
+/**
+ * Returns the ids of the services in which only a change of the store can begin a problem. In the others, a slot's
+ * timeout, a certificate's expiry or failing requests can.
+ */
+export function listSettledServices({ services, problems }: HealthScan): Set<string> {
+  const troubled = new Set(problems.map(({ subject }) => subject.id));
+  const isSettled = ({ service, slots }: ServiceHealth): boolean =>
+    slots.length === 0 && getServedRoutes(service).length === 0 && !troubled.has(service.id);
+  return new Set(
+    services
+      .values()
+      .filter(isSettled)
+      .map(({ service }) => service.id),
+  );
+}
+
 const toNetworkSubject = ({ id, spec }: Network): HealthSubject => ({ kind: 'network', id, name: spec.name });
 const toTargetSubject = ({ id, spec }: BackupTarget): HealthSubject => ({ kind: 'backup_target', id, name: spec.name });
 
 /**
  * Runs all rules. The generator yields between steps, so each subject is evaluated in the state that it has at its
- * step.
+ * step. The services in `skipped` get no rules.
  */
-export function* runHealthRules(context: HealthContext): PausableWork<HealthScan> {
+export function* runHealthRules(context: HealthContext, skipped?: ReadonlySet<string>): PausableWork<HealthScan> {
   const { view, now } = context;
   // A service must be read in the same step as its tasks.
   const serviceHealths = yield* mapInSteps(view.services.values(), ({ id }) => {
@@ -358,17 +375,20 @@ export function* runHealthRules(context: HealthContext): PausableWork<HealthScan
     inputs: readonly Input[],
     toSubject: (input: Input) => HealthSubject,
   ): PausableWork {
-    for (const rule of rules) {
-      yield* forEachInSteps(inputs, (input) => {
+    // A step for each rule of each subject would cost more than the rules themselves.
+    const found: HealthProblem[] = [];
+    yield* forEachInSteps(inputs, (input) => {
+      for (const rule of rules) {
         const finding = rule.find(input, context);
-        if (!finding) return;
+        if (!finding) continue;
         const subject = toSubject(input);
         if (belongsToRestoreTest(subject, view)) return;
         const key = buildProblemKey(subject, rule, context);
         const since = Math.min(finding.since, context.findSince?.({ key, rule }) ?? now, now);
-        problems.push({ ...finding, since, rule, subject, key });
-      });
-    }
+        found.push({ ...finding, since, rule, subject, key });
+      }
+    });
+    problems.push(...rules.flatMap((rule) => found.filter((problem) => problem.rule === rule)));
   }
   yield* applyRules(NODE_RULES, [...view.nodes.values()], (node) => ({
     kind: 'node',
@@ -376,7 +396,9 @@ export function* runHealthRules(context: HealthContext): PausableWork<HealthScan
     name: getNodeName(node),
   }));
   // A standby database that does not run is not an outage. The rules for its volume report it.
-  const checkedServices = services.filter(({ service }) => !isStandby(service.spec.labels));
+  const checkedServices = services.filter(
+    ({ service }) => !skipped?.has(service.id) && !isStandby(service.spec.labels),
+  );
   yield* applyRules(SERVICE_RULES, checkedServices, ({ service: { id, spec } }) => ({
     kind: 'service',
     id,

@@ -18,7 +18,7 @@ import { traceProblems, type TracedProblem } from '../../../model/health/causes.
 import { groupProblemsByCause } from '../../../model/health/groups.js';
 import { getLastChangeKey } from '../../../model/health/change-keys.js';
 import { toSubjectKey, type HealthContext } from '../../../model/health/problem.js';
-import { runHealthRules } from '../../../model/health/rules.js';
+import { listSettledServices, runHealthRules } from '../../../model/health/rules.js';
 import { computeAlertTimes } from '../../../model/health/times.js';
 import { isTransient, KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
 import { findPendingRestore } from '../../data/backups/loss.js';
@@ -40,6 +40,8 @@ export class IncidentLoop extends KeyedLoop<
 > {
   readonly name = 'incidents';
   #leaderSince: Millis = 0;
+  /** The services that need no check while the store stays at `index`, so that idle ones cost next to nothing. */
+  #settled: { index: number; services: ReadonlySet<string> } | undefined;
 
   override start(): void {
     this.#leaderSince = this.options.clock.monotonic();
@@ -97,7 +99,10 @@ export class IncidentLoop extends KeyedLoop<
    * that such an external cause explains, so that they are not later blamed on the service's last change.
    */
   *#findProblems(healthContext: HealthContext): PausableWork<TracedProblem[]> {
-    const ruleResults = yield* runHealthRules(healthContext);
+    const { index } = this.options.store.view;
+    const skipped = this.#settled?.index === index ? this.#settled.services : undefined;
+    const ruleResults = yield* runHealthRules(healthContext, skipped);
+    this.#settled = { index, services: skipped ?? listSettledServices(ruleResults) };
     // A service whose new tasks are still starting does not count as recovered yet.
     const starting = [...ruleResults.services.values()]
       .filter(({ slots }) => slots.some(({ state }) => state === 'starting'))
