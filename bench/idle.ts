@@ -1,5 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
+import { loadImage } from '../e2e/images/load.js';
+import { resticImage } from '../e2e/images/restic.js';
 import { LOCAL_IMAGE } from '../e2e/lab/image.js';
 import { Lab } from '../e2e/lab/lab.js';
 import { releaseOf } from '../e2e/lab/release.js';
@@ -16,7 +18,11 @@ import { TICKS_PER_SECOND, useOf, type Program, type Use } from './use.js';
  * in a network behind a published port. For each host it prints the processor time of `swarmd` with the programs that
  * it starts, and of the engine (`dockerd`, `containerd` and its shims), both in percent of one core. It also prints
  * their resident memory, and how often `swarmd` woke up per second. Then it repeats this while our service is updated,
- * unless `--only-rest` is given.
+ * unless `--only-rest` is given. A further task has data in a volume, of which our cluster makes default backups. Only
+ * `--seconds 900` is sure to include one.
+ *
+ * `--idle-services 800` then deploys that many services without tasks to our cluster, a quarter of them with a volume,
+ * and measures it again.
  *
  * A Nomad of the same shape runs beside them, and its daemon is the agent with its processes for logs. Its tasks have
  * a port of their host each, but no overlay network and no load balancer. Resident memory counts a program's file again
@@ -54,6 +60,7 @@ const DOCKERS: Cluster = {
 };
 const NOMAD_HOSTS = ['h9', 'h10', 'h11', 'h12'] as const;
 const REPLICAS = 12;
+const SERVICES_PER_STACK = 100;
 /** The clusters collect the garbage of their start in this time. */
 const SETTLING_MS = 60_000;
 
@@ -72,6 +79,30 @@ async function form(lab: Lab, cluster: Cluster): Promise<void> {
   const flags = ['--name', 'web', '--network', 'net', '--replicas', `${REPLICAS}`, '--publish', '8080:80'];
   const task = ['--no-resolve-image', LOCAL_IMAGE, 'sleep', '100000'];
   await ask(lab, cluster, 'service', 'create', '--quiet', ...flags, ...task);
+  const command = ['sh', '-c', 'head -c 1000000 /dev/urandom > /data/file; exec sleep 100000'];
+  const services = { app: { image: LOCAL_IMAGE, command, volumes: ['data:/data'] } };
+  await deploy(lab, cluster, 'shop', { services, volumes: { data: {} } });
+}
+
+const deploy = (lab: Lab, { hosts: [first], commands }: Cluster, stack: string, file: object): Promise<string> =>
+  lab.must(first, [...commands.other, 'stack', 'deploy', '--resolve-image', 'never', '-c', '-', stack], {
+    input: JSON.stringify({ version: '3.8', ...file }),
+  });
+
+async function deployIdleServices(lab: Lab, count: number): Promise<void> {
+  const numbers = Array.from({ length: count }).keys();
+  for (const [stack, members] of Map.groupBy(numbers, (number) => `idle${Math.floor(number / SERVICES_PER_STACK)}`)) {
+    const volumes = members.filter((number) => number % 4 === 0).map((number) => `v${number}`);
+    const toService = (number: number): object => ({
+      image: LOCAL_IMAGE,
+      deploy: { replicas: 0 },
+      volumes: volumes.includes(`v${number}`) ? [`v${number}:/data`] : [],
+    });
+    await deploy(lab, OURS, stack, {
+      services: Object.fromEntries(members.map((number) => [`s${number}`, toService(number)])),
+      volumes: Object.fromEntries(volumes.map((name) => [name, {}])),
+    });
+  }
 }
 
 async function formNomad(lab: Lab): Promise<Nomad> {
@@ -143,20 +174,28 @@ interface Plan {
   withNomad: boolean;
   seconds: number;
   onlyRest: boolean;
+  idleServices: number;
 }
 
-async function run(lab: Lab, { other, withNomad, seconds, onlyRest }: Plan): Promise<void> {
+async function run(lab: Lab, { other, withNomad, seconds, onlyRest, idleServices }: Plan): Promise<void> {
   console.log(await ownVersion(lab));
   const clusters = [OURS, other];
   const earlier = other.release === undefined ? [] : other.hosts;
   for (const host of earlier) lab.install(host, other.release);
+  await loadImage(lab, await resticImage(), OURS.hosts);
   await Promise.all([...OURS.hosts, ...earlier].map((host) => lab.startSwarmd(host)));
   await Promise.all(clusters.map((cluster) => form(lab, cluster)));
   const nomad = withNomad ? await formNomad(lab) : undefined;
+  await ask(lab, OURS, 'stack', 'backup', 'shop');
   await sleep(SETTLING_MS);
   const rows = await Promise.all([rowsOf(lab, OURS), rowsOf(lab, other), nomad ? rowsOfNomad(nomad) : []]);
   await measure(lab, rows.flat(), 'at rest', () => sleep(seconds * 1000));
   if (!onlyRest) await measure(lab, await rowsOf(lab, OURS), 'three updates of all tasks', () => update(lab, OURS));
+  if (idleServices === 0) return;
+  await deployIdleServices(lab, idleServices);
+  await sleep(SETTLING_MS);
+  const title = `with ${idleServices} services without tasks`;
+  await measure(lab, await rowsOf(lab, OURS), title, () => sleep(Math.min(seconds, 120) * 1000));
 }
 
 async function clusterOf(commit: string): Promise<Cluster> {
@@ -168,6 +207,7 @@ async function main(): Promise<void> {
     options: {
       seconds: { type: 'string', default: '60' },
       beside: { type: 'string' },
+      'idle-services': { type: 'string', default: '0' },
       'only-rest': { type: 'boolean', default: false },
     },
   });
@@ -177,7 +217,13 @@ async function main(): Promise<void> {
   const hosts = OURS.hosts.length + other.hosts.length + (withNomad ? NOMAD_HOSTS.length : 0);
   const lab = await Lab.up({ name: `idle-${process.pid}`, hosts, owned: true });
   try {
-    const plan = { other, withNomad, seconds: Number(values.seconds), onlyRest: values['only-rest'] };
+    const plan = {
+      other,
+      withNomad,
+      seconds: Number(values.seconds),
+      onlyRest: values['only-rest'],
+      idleServices: Number(values['idle-services']),
+    };
     const signal = await Promise.race([run(lab, plan), stopped]);
     if (signal !== undefined) throw new Error(`ended by ${signal}`);
   } finally {
