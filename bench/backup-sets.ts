@@ -10,7 +10,6 @@ import { Lab } from '../e2e/lab/lab.js';
 import { until } from '../e2e/lab/run.js';
 import { measureDefaultBackups } from './sets/default.js';
 import { compareMethods } from './sets/methods.js';
-import { measureUpgrade } from './sets/upgrade.js';
 import { measureWeek } from './sets/week.js';
 
 /*
@@ -21,10 +20,9 @@ import { measureWeek } from './sets/week.js';
  * these notes. The restore counts from the command to the first page. Beside it, restic restores the same snapshots
  * one after the other, and the disk is synced.
  *
- * Before that, it compares the methods of backups (sets/methods.ts), and measures the backup before an app upgrade
- * (sets/upgrade.ts), and the size of a week of default backups (sets/week.ts). Their times come last (sets/default.ts).
- * `--only` with `methods`, `upgrade`, `week`, `set` or `default` runs one part. Exit code 1 if an aim is missed. The
- * machine must be idle.
+ * Before that, it compares the methods of backups (sets/methods.ts), and measures the size of a week of default backups
+ * (sets/week.ts). Their times come last (sets/default.ts). `--only` with `methods`, `week`, `set` or `default` runs one
+ * part. Exit code 1 if an aim is missed. The machine must be idle.
  */
 
 const PAUSE_S = 3;
@@ -141,7 +139,6 @@ async function measureWithTarget(): Promise<boolean> {
     const bench = { shell: (script: string) => shell('h1', script), home, rounds };
     const areAimsMet = [
       isSkipped('methods') || (await compareMethods(bench)),
-      isSkipped('upgrade') || (await measureUpgrade(bench)),
       isSkipped('week') || (await measureWeek(bench)),
       isSkipped('set') || (await measureSet()),
     ];

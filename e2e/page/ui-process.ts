@@ -14,6 +14,14 @@ export const AUTHOR = 'ana';
 const ENDS_WITH_PARENT = ['setpriv', '--pdeathsig', 'TERM', '--'];
 const LINK = /http:\/\/127\.0\.0\.1:\d+\/#token=[\w-]+/;
 
+interface UiOptions {
+  role?: Role;
+  /** The name under which the page acts. */
+  author?: string;
+  /** The folder of another version. */
+  release?: string | undefined;
+}
+
 /** A running `swarm ui`. It runs outside the lab, so that a browser of this machine reaches it. */
 export class UiProcess {
   readonly #child: ChildProcess;
@@ -22,9 +30,9 @@ export class UiProcess {
   #hasLink = false;
   #errors = '';
 
-  /** `socket`: the control socket of a manager. `author`: the name under which the page acts. */
-  constructor(socket: string, { role = 'admin', author }: { role?: Role; author?: string } = {}) {
-    const swarm = [process.execPath, mainFile('cli'), '-H', `unix://${socket}`];
+  /** `socket`: the control socket of a manager. */
+  constructor(socket: string, { role = 'admin', author, release }: UiOptions = {}) {
+    const swarm = [process.execPath, mainFile('cli', release), '-H', `unix://${socket}`];
     this.#child = start([...ENDS_WITH_PARENT, ...swarm, 'ui', '--port', '0', '--role', role], {
       env: author === undefined ? {} : { SWARM_AUTHOR: author },
     });
