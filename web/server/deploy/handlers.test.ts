@@ -1,6 +1,7 @@
 // Tier: promises
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import test from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { SimClock } from '../../../lib/clock.js';
@@ -69,7 +70,9 @@ test('deploy: the role view, and files beyond the limit, are refused', async (t)
 test('deploy: a reader that needs too much time or memory ends, and the server does not', async () => {
   const { signal } = new AbortController();
   const clock = new SimClock();
-  const late = assert.rejects(readUploadIsolated(DEPLOYMENT.upload, clock, signal), /takes more than \d+ seconds/);
+  // Another limit needs a new process, which cannot answer before the clock advances.
+  const reading = readUploadIsolated(DEPLOYMENT.upload, clock, signal, { ms: limits.page_reading_ms, mib: 200 });
+  const late = assert.rejects(reading, /takes more than \d+ seconds/);
   await clock.advance(limits.page_reading_ms);
   await late;
 
@@ -78,6 +81,24 @@ test('deploy: a reader that needs too much time or memory ends, and the server d
     readUploadIsolated(DEPLOYMENT.upload, clock, signal, { ms: 1, mib: 8 }),
     /takes more than 8 MiB of memory/,
   );
+});
+
+test('deploy: uploads that follow each other share a reader, and one after a cancelled upload gets a new one', async () => {
+  const clock = new SimClock();
+  const read = (signal = new AbortController().signal) => readUploadIsolated(DEPLOYMENT.upload, clock, signal);
+  const findLastChild = (): string | undefined =>
+    readFileSync(`/proc/self/task/${process.pid}/children`, 'utf8').trim().split(' ').at(-1);
+  const first = await read();
+  const reader = findLastChild();
+  assert.deepEqual(await read(), first);
+  assert.equal(findLastChild(), reader);
+
+  const cancel = new AbortController();
+  const cancelled = read(cancel.signal);
+  queueMicrotask(() => cancel.abort(new Error('cancelled')));
+  await assert.rejects(cancelled, /cancelled/);
+  assert.deepEqual(await read(), first);
+  assert.notEqual(findLastChild(), reader);
 });
 
 test("deploy: the form's variables are compared with the stored ones, and the server's own are not", async (t) => {

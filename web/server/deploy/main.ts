@@ -1,8 +1,9 @@
 /**
- * The child process that parses a stack uploaded to the web UI. The web UI's server starts one such process for each
- * upload (reader.ts). The process sends the result to its parent, and exits.
+ * The child process that parses the stacks uploaded to the web UI, one after the other. It sends each result to its
+ * parent (reader.ts), and exits when it has been idle for the milliseconds of its argument, or the parent is gone.
  */
 import { getPriority, setPriority } from 'node:os';
+import { SystemClock, type Cancel } from '../../../lib/clock.js';
 import { getErrorMessage } from '../../../lib/errors.js';
 import { setOwnOomScore } from '../../../lib/oom-score.js';
 import { readUpload, type UploadReadResult, type UploadToRead } from './read-upload.js';
@@ -22,4 +23,12 @@ function handleUpload(upload: UploadToRead): ReaderResponse {
 // the OOM killer.
 setOwnOomScore(0);
 if (getPriority() < 0) setPriority(0);
-process.once('message', (upload: UploadToRead) => process.send?.(handleUpload(upload)));
+const idleMs = Number(process.argv[2]);
+const clock = new SystemClock();
+let cancelExit: Cancel | undefined;
+process.on('message', (upload: UploadToRead) => {
+  cancelExit?.();
+  process.send?.(handleUpload(upload));
+  cancelExit = clock.after(idleMs, () => process.disconnect?.());
+});
+process.once('disconnect', () => cancelExit?.());
