@@ -148,7 +148,7 @@ function watchOnce(
       if (streamController.signal.aborted) return true;
       applyWatchEvent(observed, event as WatchEvent); // managers send complete objects
       if (event.synced) onSynced();
-      if (observed.synced) cancelDebounce ??= clock.after(DEBOUNCE_MS, evaluateNow);
+      if (observed.synced) cancelDebounce ??= clock.after(event.synced ? 0 : DEBOUNCE_MS, evaluateNow);
       return true;
     };
     signal.addEventListener('abort', abort);

@@ -1,5 +1,5 @@
 /** Serves the `Watch` call, which streams the current objects and then every change of them. */
-import { runAtEndOfTurn, sleep, type Clock, type Millis } from '../../lib/clock.js';
+import { formatRfc3339, runAtEndOfTurn, sleep, type Clock, type Millis } from '../../lib/clock.js';
 import { hasCode, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { SLICE_ITEMS } from '../../lib/listing.js';
@@ -44,11 +44,12 @@ export async function serveWatch(
   const ended = new AbortController();
   const end = (): void => ended.abort(swarmError('CANCELLED', { why: 'the watch has ended' }));
   signal.addEventListener('abort', end, { once: true });
-  const stop = watchStore(store, request, {
+  const watchSink: WatchSink = {
     write: (event) => sink.write(event),
     onDrain: (listener) => sink.onDrain(listener),
     fail: (error) => ended.abort(error),
-  });
+  };
+  const stop = watchStore(store, request, watchSink, formatRfc3339(clock.now()));
   ended.signal.addEventListener('abort', stop, { once: true });
   try {
     await repeatBarrier(barrier, clock, ended.signal);
@@ -63,9 +64,12 @@ export async function serveWatch(
  * If a client falls limits.watch_queue_max events behind, its watch ends with LIMIT_REACHED. The client can then start
  * a new watch, and gets the current state. Returns a function that stops the watch.
  */
-export function watchStore(store: Store, request: WatchRequest, sink: WatchSink): () => void {
+export function watchStore(store: Store, request: WatchRequest, sink: WatchSink, time = ''): () => void {
   const scope = getWatchScope(request);
-  const queue: QueuedEvent[] = [...listSnapshotEvents(store.view, scope), { synced: { index: store.view.index } }];
+  const queue: QueuedEvent[] = [
+    ...listSnapshotEvents(store.view, scope),
+    { synced: { index: store.view.index, time } },
+  ];
   let isBlocked = false;
   let isStopped = false;
   // The number of queued events that describe the initial state. They only refer to stored objects, so they do not

@@ -18,6 +18,8 @@ export interface ObservedState {
   revisions: Map<number, StackRevision>;
   /** Whether the initial snapshot is complete. */
   synced: boolean;
+  /** When a watch took the snapshot, by the managers' clock. */
+  syncedAt?: string | undefined;
   /** The state of each task in the initial snapshot, by task id. */
   initialTaskStates: ReadonlyMap<string, TaskState>;
 }
@@ -102,6 +104,7 @@ export function applyWatchEvent(observed: ObservedState, event: WatchEvent): voi
     else observed.revisions.set(event.stack_revision.number, makeStackRevision(event.stack_revision));
   } else if (event.synced) {
     observed.synced = true;
+    observed.syncedAt = event.synced.time;
     const all = [...observed.tasks.values()].flatMap((tasks) => [...tasks.values()]);
     observed.initialTaskStates = new Map(all.map(({ id, status }) => [id, status.state]));
   }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { SimClock } from '../../lib/clock.js';
-import { makeTask } from '../../proto/objects.js';
+import { formatRfc3339, SimClock } from '../../lib/clock.js';
+import { makeService, makeTask } from '../../proto/objects.js';
 import type { TaskState } from '../../proto/types.js';
 import { createObservedState, applyWatchEvent } from './observed.js';
 import { StabilityTimer } from './stability-timer.js';
@@ -47,4 +47,23 @@ test('the time counts from the last change of a task, but not from the stop of a
   assert.equal(await holdAfter([0, 'a', 'running'], [200, 'a', 'running']), 300);
   assert.equal(await holdAfter([0, 'a', 'running'], [0, 'b', 'running'], [5_000, 'a', 'shutdown']), 0);
   assert.equal(await holdAfter([0, 'a', 'running'], [5_000, 'b', 'running']), 500);
+});
+
+test("a state that is old by the managers' clock needs no wait, whatever the client's clock says", () => {
+  const computeHold = (ages: { service: number; task: number }, time = formatRfc3339(1e12)): number => {
+    const seen = createObservedState();
+    const service = makeService({ id: 's', updated_at: formatRfc3339(1e12 - ages.service) });
+    const updated_at = formatRfc3339(1e12 - ages.task);
+    const task = makeTask({ id: 'a', service_id: 's', updated_at, status: { state: 'running' } });
+    for (const event of [{ service }, { task }, { synced: { index: 1, time } }])
+      applyWatchEvent(seen, { action: 'create', ...event });
+    const timer = new StabilityTimer(new SimClock(), ['s']);
+    timer.observe(seen);
+    return timer.getRemainingMs(true);
+  };
+  assert.equal(computeHold({ service: 60_000, task: 2_000 }), 0);
+  assert.equal(computeHold({ service: 60_000, task: 1_800 }), 200);
+  assert.equal(computeHold({ service: 60_000, task: 600 }), 500);
+  assert.equal(computeHold({ service: 0, task: 60_000 }), 500);
+  assert.equal(computeHold({ service: 60_000, task: 60_000 }, ''), 500);
 });

@@ -2,9 +2,9 @@
  * Decides how long services must stay in their desired state before a command reports success. Some wait is needed
  * because a busy machine reports a container's exit late, so a container that exits immediately seems to run for a
  * while. The wait counts from the last change of a task. So after an update that has already monitored its tasks,
- * nothing is left of it.
+ * nothing is left of it, and neither after a deploy that changes nothing.
  */
-import type { Clock } from '../../lib/clock.js';
+import { parseTime, type Clock } from '../../lib/clock.js';
 import type { ObservedState } from './observed.js';
 
 /** The minimum time. It also applies to a terminal state, because events may still be in flight. */
@@ -49,15 +49,22 @@ export class StabilityTimer {
     const failedBefore = (this.#failedBefore ??= new Set(failed.map(({ id }) => id)));
     this.#hasFailed ||= failed.some(({ id }) => !failedBefore.has(id));
     const now = this.#clock.monotonic();
-    const recordValue = (id: string, value: number | string): void => {
-      if (this.#lastSeen.get(id) !== value) this.#changedAt = now;
+    const isFirst = this.#lastSeen.size === 0;
+    const recordValue = (id: string, value: number | string, updatedAt = ''): void => {
+      // How long a task took to start before the wait began is unknown, so it gets the longest wait.
+      const age = isFirst ? parseTime(observed.syncedAt ?? '') - parseTime(updatedAt) : NaN;
+      const elapsed = Math.max(0, age - (MAX_STABLE_MS - MIN_STABLE_MS)) || 0;
+      if (this.#lastSeen.get(id) !== value) this.#changedAt = Math.max(this.#changedAt, now - elapsed);
       this.#lastSeen.set(id, value);
     };
-    for (const id of this.#serviceIds) recordValue(id, observed.services.get(id)?.spec_version.index ?? 0);
-    for (const { id, status, desired_state } of tasks) {
+    for (const id of this.#serviceIds) {
+      const service = observed.services.get(id);
+      recordValue(id, service?.spec_version.index ?? 0, service?.updated_at);
+    }
+    for (const { id, status, desired_state, updated_at } of tasks) {
       const state =
         status.state === 'running' && status.unconfirmed && !this.#acceptsEarlyChecks ? 'starting' : status.state;
-      if (state !== 'shutdown') recordValue(id, state);
+      if (state !== 'shutdown') recordValue(id, state, updated_at);
       const since = this.#startingSince.get(id);
       // If a start is quick, an agent reports `starting` late or never. So the states before it count as starting too.
       const mayBeStarting = desired_state === 'running' && (state === 'assigned' || state === 'ready');

@@ -562,7 +562,7 @@ export const schema: Readonly<Record<string, string>> = {
   RemoveNetworkResponse: `{"fields":{}}`,
   WatchRequest: `{"oneofs":{"_stack":{"oneof":["stack"]},"_own_copy":{"oneof":["own_copy"]}},"fields":{"service_ids":{"rule":"repeated","type":"string","id":1},"nodes":{"type":"bool","id":2},"kinds":{"rule":"repeated","type":"string","id":3},"stack":{"type":"string","id":4,"options":{"proto3_optional":true}},"own_copy":{"type":"bool","id":5,"options":{"proto3_optional":true}}}}`,
   WatchEvent: `{"oneofs":{"event":{"oneof":["service","task","node","synced","secret","config","network","stack_revision"]}},"fields":{"action":{"type":"Action","id":1},"service":{"type":"Service","id":2},"task":{"type":"Task","id":3},"node":{"type":"Node","id":4},"synced":{"type":"Synced","id":5},"secret":{"type":"Secret","id":6},"config":{"type":"Config","id":7},"network":{"type":"Network","id":8},"stack_revision":{"type":"StackRevision","id":9}},"nested":{"Action":{"values":{"create":0,"update":1,"remove":2}}}}`,
-  Synced: `{"fields":{"index":{"type":"uint64","id":1}}}`,
+  Synced: `{"oneofs":{"_time":{"oneof":["time"]}},"fields":{"index":{"type":"uint64","id":1},"time":{"type":"string","id":2,"options":{"proto3_optional":true}}}}`,
   ServiceLogsRequest: `{"fields":{"ref":{"type":"string","id":1},"options":{"type":"LogOptions","id":2},"stack":{"type":"StackSelector","id":3}}}`,
   StackSelector: `{"fields":{"name":{"type":"string","id":1},"service_names":{"rule":"repeated","type":"string","id":2}}}`,
   ServiceLogsResponse: `{"fields":{"lines":{"rule":"repeated","type":"LogLine","id":1},"notice":{"type":"string","id":2},"is_removed":{"type":"bool","id":3}}}`,

@@ -4,8 +4,11 @@ import type { Long } from '@grpc/proto-loader';
 
 export interface SyncedInput {
   'index'?: (number | string | Long);
+  'time'?: (string);
+  '_time'?: "time";
 }
 
 export interface Synced {
   'index': (number);
+  'time'?: (string);
 }
