@@ -15,6 +15,7 @@ import { listStackBackupProblems, listUnfinishedRestoreProblems } from '../stack
 import { listManagersBackupProblems, listVolumeBackupProblems } from '../volume/backup-health.js';
 import { createNodeNameLookup, formatVolumeRef } from '../volume/refs.js';
 import { getServedRoutes } from '../route/hosts.js';
+import { isUpdating } from '../service/update-state.js';
 import { isStandby } from '../volume/standby.js';
 import { createBackupRule, type BackupHealthInput } from './backups.js';
 import { findBlockedUpdate } from './blocked-update.js';
@@ -308,13 +309,13 @@ export interface HealthScan {
 }
 
 /**
- * Returns the ids of the services in which only a change of the store can begin a problem. In the others, a slot's
- * timeout, a certificate's expiry or failing requests can.
+ * Returns the ids of the services in which only a change of the store can begin a problem. In the others, the timeout
+ * of a slot or an update, a certificate's expiry or failing requests can.
  */
 export function listSettledServices({ services, problems }: HealthScan): Set<string> {
   const troubled = new Set(problems.map(({ subject }) => subject.id));
   const isSettled = ({ service, slots }: ServiceHealth): boolean =>
-    slots.length === 0 && getServedRoutes(service).length === 0 && !troubled.has(service.id);
+    slots.length === 0 && !isUpdating(service) && getServedRoutes(service).length === 0 && !troubled.has(service.id);
   return new Set(
     services
       .values()
