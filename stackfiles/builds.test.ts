@@ -7,7 +7,7 @@ import { loadFiles, refusal, web, type Files } from './testing/files.js';
 
 const load = (files: Files, more: Partial<LoadInput> & { names?: string[] } = {}) =>
   loadFiles(files, { toDeploy: true, toBuild: true, ...more });
-const NOTHING_MORE = { service: 'web', secrets: [], constraints: [] };
+const NOTHING_MORE = { service: 'web', imageNames: [], secrets: [], constraints: [] };
 
 test('builds: paths start at the file that has them, and a Dockerfile at its context', () => {
   const { builds, warnings } = load({
@@ -48,13 +48,13 @@ test('builds: a later file keeps the context and the arguments of an earlier one
 });
 
 test('builds: keys without effect get a warning, and mistakes are refused at their place', () => {
-  assert.deepEqual(load({ 'a.yml': web('build: {tags: [a]}') }).warnings, [
-    'a.yml:2:32: services.web.build.tags has no effect. The image is named by its content.',
+  assert.deepEqual(load({ 'a.yml': web('build: {sbom: true}') }).warnings, [
+    'a.yml:2:32: services.web.build.sbom has no effect. Nodes get the image without attestations.',
   ]);
   const mistakes: [keys: string, message: RegExp][] = [
     ['build: {contxt: .}', /unknown key "contxt": did you mean "context"/],
     ['build: {dockerfile: a, dockerfile_inline: b}', /exclude each other/],
-    ['build: {additional_contexts: {base: "service:db"}}', /make it a stage of this Dockerfile/],
+    ['build: {additional_contexts: {base: "service:db"}}', /"service:db" names a service that does not exist/],
     ['build: {secrets: [none]}', /there is no secret "none"/],
     ['build: {secrets: [theirs]}', /"theirs" is external/],
     ['build: {platforms: [linux/amd64]}, platform: linux/arm64', /"platforms" lacks linux\/arm64/],

@@ -3,27 +3,39 @@
  * images. `project.source.variables` has the values of the environment variables that secrets are read from, by their
  * key path in the file.
  */
+import { must } from '../lib/assert.js';
 import { formatBuiltRepository, isBuiltImageOfStack } from '../model/image/built.js';
 import { withTag } from '../model/image/reference.js';
 import { STACK_IMAGE_LABEL } from '../model/labels.js';
 import { listRouteSecrets } from '../model/route/secrets.js';
+import { fillPlaceholders, listPlaceholderNames } from '../model/variables/placeholders.js';
 import type { ServiceSpec } from '../proto/types.js';
 import { getClusterObjectName } from './convert/objects.js';
 import { convertRoutes } from './convert/routes.js';
+import { ProblemCollector } from './problems.js';
 import type { Project } from './project.js';
-import { readBuild, type BuildConfig, type BuildSecretReference } from './schema/build.js';
+import { readBuild, SERVICE_CONTEXT_PREFIX, type BuildConfig, type BuildSecretReference } from './schema/build.js';
 import { findChild, type ReadContext } from './schema/read.js';
 import type { ServiceConfig } from './schema/service.js';
 import type { StackNode } from './yaml/parse.js';
 
+/** A `value` may have placeholders of sealed variables. */
 export type BuildSecret = { key: string; id: string } & ({ file: string } | { value: string });
 
-export interface ServiceBuild extends Omit<BuildConfig, 'secrets'> {
+export interface ServiceBuild extends Omit<BuildConfig, 'secrets' | 'tags'> {
   /** The service's key under `services` in the Compose file. */
   service: string;
+  /** The names that Compose would give to the image. */
+  imageNames: string[];
   secrets: BuildSecret[];
   /** The service's placement constraints. Only nodes that meet them need the image. */
   constraints: string[];
+}
+
+/** The build of a service whose profile is not active. It runs only if another build needs its image. */
+export interface InactiveBuild extends Pick<ServiceBuild, 'service' | 'imageNames'> {
+  /** Throws a StackFileError. */
+  read(): ServiceBuild;
 }
 
 /** A build, and the name of its image in the cluster. */
@@ -32,35 +44,94 @@ export interface NamedBuild {
   name: string;
 }
 
-/**
- * Reads and validates the key `build` of all services. `tree`: the merged YAML that the project was read from. A build
- * cannot use a sealed variable: a secret value that the cluster stores, and gives only to tasks.
- */
-export function readBuilds(tree: StackNode, project: Project, context: ReadContext): ServiceBuild[] {
-  return Object.entries(project.services).flatMap(([service, { build, platform, deploy }]) => {
-    const node = findChild(findChild(findChild(tree, 'services'), service), 'build');
-    const config = node && build !== undefined ? readBuild(node, context) : undefined;
-    if (!node || !config) return [];
-    const addProblem = (at = node.at, message: string): undefined =>
-      context.problems.add('VALUE', at, `services.${service}.build: ${message}`);
-    if (platform !== undefined && config.platforms?.includes(platform) === false)
+interface BuildsInput {
+  /** The merged YAML with the services of all profiles. */
+  allServices: StackNode;
+  project: Project;
+  stack: string | undefined;
+}
+
+const findService = (tree: StackNode, service: string): StackNode | undefined =>
+  findChild(findChild(tree, 'services'), service);
+
+const listTexts = (node: StackNode | undefined): string[] =>
+  (node?.kind === 'list' ? node.items : [node]).flatMap((item) =>
+    item?.kind === 'scalar' && item.value ? String(item.value) : [],
+  );
+
+/** Reads and validates the key `build` of the active services. `tree`: the YAML that the project was read from. */
+export function readBuilds(tree: StackNode, input: BuildsInput, context: ReadContext): ServiceBuild[] {
+  return Object.entries(input.project.services).flatMap(
+    ([service, { build }]) => (build !== undefined && readServiceBuild(tree, service, input, context)) || [],
+  );
+}
+
+/** The mistakes and the missing variables of a build count only once it is read. */
+export function listInactiveBuilds(input: BuildsInput, context: ReadContext): InactiveBuild[] {
+  const { allServices, project } = input;
+  return project.source.inactiveServices
+    .filter((service) => findChild(findService(allServices, service), 'build'))
+    .map((service) => ({
+      service,
+      imageNames: listImageNames(service, input),
+      read: () => {
+        const problems = new ProblemCollector();
+        const build = readServiceBuild(allServices, service, input, { ...context, problems });
+        problems.throwIfAny(project.source.files);
+        return must(build, 'a build without problems');
+      },
+    }));
+}
+
+function listImageNames(service: string, { allServices, project, stack }: BuildsInput): string[] {
+  const node = findService(allServices, service);
+  const [image] = listTexts(findChild(node, 'image'));
+  const projectNames = [...new Set([stack, project.name])].filter((name) => name !== undefined);
+  // Compose 1 has joined the names by "_".
+  const defaults = projectNames.flatMap((name) => [`${name}-${service}`, `${name}_${service}`]);
+  return [...(image === undefined ? defaults : [image]), ...listTexts(findChild(findChild(node, 'build'), 'tags'))];
+}
+
+function readServiceBuild(
+  tree: StackNode,
+  service: string,
+  input: BuildsInput,
+  context: ReadContext,
+): ServiceBuild | undefined {
+  const { allServices, project } = input;
+  const node = findChild(findService(tree, service), 'build');
+  const read = node && readBuild(node, context);
+  if (!node || !read) return undefined;
+  const { tags: _tags, ...config } = read;
+  const addProblem = (at = node.at, message: string): undefined =>
+    context.problems.add('VALUE', at, `services.${service}.build: ${message}`);
+  const settings = project.services[service];
+  const platform = settings ? settings.platform : listTexts(findChild(findService(tree, service), 'platform'))[0];
+  if (platform !== undefined && config.platforms?.includes(platform) === false)
+    addProblem(
+      findChild(node, 'platforms')?.at,
+      `"platforms" lacks ${platform}, which is the "platform" of the service`,
+    );
+  for (const location of Object.values(config.additional_contexts ?? {})) {
+    const other = location.slice(SERVICE_CONTEXT_PREFIX.length);
+    if (location.startsWith(SERVICE_CONTEXT_PREFIX) && !findChild(findService(allServices, other), 'build'))
       addProblem(
-        findChild(node, 'platforms')?.at,
-        `"platforms" lacks ${platform}, which is the "platform" of the service`,
+        findChild(node, 'additional_contexts')?.at,
+        `"${location}" names a service that does not exist, or has no "build"`,
       );
-    const secrets = (config.secrets ?? []).flatMap((secretRef) => {
-      const secret = resolveBuildSecret(secretRef, project);
-      const secretValue = project.source.variables.get(`secrets.${secretRef.source}.environment`) ?? '';
-      for (const { name } of context.stored.listReferenced(secretValue))
-        addProblem(
-          context.itemPositions.get(secretRef),
-          `the build runs on this machine, which cannot read the sealed variable ${name}. Remove it with "swarm stack env rm", and set it here`,
-        );
-      return typeof secret === 'string' ? (addProblem(context.itemPositions.get(secretRef), secret) ?? []) : secret;
-    });
-    const constraints = deploy?.placement?.constraints ?? [];
-    return { ...config, ...(platform !== undefined && { platforms: [platform] }), service, secrets, constraints };
+  }
+  const secrets = (config.secrets ?? []).flatMap((secretRef) => {
+    const secret = resolveBuildSecret(secretRef, project);
+    return typeof secret === 'string' ? (addProblem(context.itemPositions.get(secretRef), secret) ?? []) : secret;
   });
+  return {
+    ...config,
+    ...(platform !== undefined && { platforms: [platform] }),
+    service,
+    imageNames: listImageNames(service, input),
+    secrets,
+    constraints: settings?.deploy?.placement?.constraints ?? [],
+  };
 }
 
 /** Returns the secret that a build refers to, or an error message if a build cannot use it. */
@@ -74,6 +145,19 @@ function resolveBuildSecret(
   if (definition.file !== undefined) return { key, id, file: definition.file };
   return { key, id, value: project.source.variables.get(`secrets.${key}.environment`) ?? '' };
 }
+
+export const listSealedSecretNames = ({ secrets }: ServiceBuild): string[] =>
+  secrets.flatMap((secret) => ('value' in secret ? listPlaceholderNames(secret.value) : []));
+
+export const withSecretValues = (
+  build: ServiceBuild,
+  findValue: (name: string) => string | undefined,
+): ServiceBuild => ({
+  ...build,
+  secrets: build.secrets.map((secret) =>
+    'value' in secret ? { ...secret, value: fillPlaceholders(secret.value, findValue) } : secret,
+  ),
+});
 
 /** Returns the image of this build that one of the `deployed` services runs. */
 export function findDeployedImage(

@@ -11,7 +11,7 @@ import { describeUndecodableValue } from '../model/variables/values.js';
 import { createWarning, type Warning } from '../model/warnings/warning.js';
 import type { StackFiles } from '../proto/gen/swarm/v1/StackFiles.js';
 import type { VariableList } from '../proto/gen/swarm/v1/VariableList.js';
-import { readBuilds, type ServiceBuild } from './builds.js';
+import { listInactiveBuilds, readBuilds, type InactiveBuild, type ServiceBuild } from './builds.js';
 import { captureStackFiles } from './capture.js';
 import { checkProject } from './check/check.js';
 import { interpolate } from './variables/interpolate.js';
@@ -104,6 +104,7 @@ export interface LoadedStack {
   project: Project;
   /** Empty without `toBuild`. */
   builds: ServiceBuild[];
+  inactiveBuilds: InactiveBuild[];
   /** The stack's name from the input, the environment, the files or `defaultName`, in this order. */
   name?: string;
   /** Warnings for the user, each a line or a paragraph: variables without a value, keys without effect. */
@@ -159,6 +160,7 @@ export async function loadStackWithCluster(input: LoadInput, lookup: StackLookup
 function throwIfInvalid({
   project,
   builds,
+  inactiveBuilds,
   name,
   problems,
   unset,
@@ -170,7 +172,7 @@ function throwIfInvalid({
     ...otherWarnings,
   ];
   if (problems.length > 0) throw new StackFileError(problems, project.source.files, warnings);
-  return { project, builds, ...(name !== undefined && { name }), warnings, captureFiles };
+  return { project, builds, inactiveBuilds, ...(name !== undefined && { name }), warnings, captureFiles };
 }
 
 /** Reads as much of a stack's files as possible, and returns their problems instead of throwing them. */
@@ -282,7 +284,8 @@ export function examineStack(input: LoadInput): ExaminedStack {
     const purpose = { toDeploy: input.toDeploy === true, toBuild: input.toBuild === true };
     checkProject(project, { ...context, ...purpose, stack: nameToCheck });
   }
-  const builds = input.toBuild && tree && isComplete ? readBuilds(tree, project, context) : [];
+  const buildsInput = input.toBuild && normalized && isComplete && { allServices: normalized, project, stack };
+  const builds = buildsInput && tree ? readBuilds(tree, buildsInput, context) : [];
   if (input.toDeploy) {
     checkContents(project, problems);
     checkEncryptedObjects(project, builds, problems);
@@ -295,6 +298,7 @@ export function examineStack(input: LoadInput): ExaminedStack {
   return {
     project,
     builds,
+    inactiveBuilds: buildsInput ? listInactiveBuilds(buildsInput, context) : [],
     ...(stack !== undefined && { name: stack }),
     warnings: [...context.warnings, ...(sortedProblems.length > 0 ? [] : listIgnoredKeyWarnings(tree, project, input))],
     problems: sortedProblems,

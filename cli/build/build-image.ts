@@ -22,6 +22,7 @@ import type { NamedBuild, ServiceBuild } from '../../stackfiles/builds.js';
 import type { Io } from '../app.js';
 import { getImagePath, type ImageInspectResponse } from '../containers/node-images.js';
 import { computeBuildKey } from './build-command.js';
+import { withDependencyImages, type LinkedBuild } from './build-graph.js';
 import type { ImageBuilder } from './builder.js';
 import { ExportedImage, type ExportTools } from './exported-image.js';
 import { withLocalEngine } from './local-engine.js';
@@ -60,34 +61,54 @@ export interface BuildTools extends ExportTools {
 }
 
 export interface ImageBuildRequest {
-  build: ServiceBuild;
+  linked: LinkedBuild;
   platforms: readonly string[];
 }
 
-/** Identical builds run only once. Throws BUILD_FAILED, BUILD_WRONG_PLATFORM, and errors of the local engine. */
+/**
+ * Identical builds run only once, and each after those whose images it needs. Throws BUILD_FAILED,
+ * BUILD_WRONG_PLATFORM, and errors of the local engine.
+ */
 export async function buildImages(
   tools: BuildTools,
   stack: string,
   requests: readonly ImageBuildRequest[],
 ): Promise<BuiltImage[]> {
   const variantsByKey = new Map<string, ImageVariant>();
+  /** Returns the variant with its name in the local engine. */
+  const ensureVariant = async (
+    { build, dependencies }: LinkedBuild,
+    platform: string,
+  ): Promise<[string, ImageVariant]> => {
+    const [repository, key] = [formatBuiltRepository(stack, build.service), computeBuildKey(build, platform)];
+    let variant = variantsByKey.get(key);
+    if (!variant) {
+      const bases = new Map<string, string>();
+      for (const [name, dependency] of dependencies) {
+        const { platforms = [] } = dependency.build;
+        const [image] = await ensureVariant(
+          dependency,
+          platforms.includes(platform) ? platform : (platforms[0] ?? platform),
+        );
+        bases.set(name, image);
+      }
+      const equalBuilds = requests
+        .filter((other) => other.platforms.includes(platform) && computeBuildKey(other.linked.build, platform) === key)
+        .map((other) => other.linked.build.service);
+      tools.report(`Building ${equalBuilds.join(', ') || build.service} for ${platform}`);
+      const target = { repository, platform, needsLocalImages: bases.size > 0 };
+      variant = await buildVariant(tools, withDependencyImages(build, bases), target);
+      variantsByKey.set(key, variant);
+    }
+    await tagImage(tools, variant, repository);
+    return [`${repository}:${variant.tag}`, variant];
+  };
   const images: BuiltImage[] = [];
-  for (const { build, platforms } of requests) {
+  for (const { linked, platforms } of requests) {
+    const { build } = linked;
     const repository = formatBuiltRepository(stack, build.service);
     const variants = new Map<string, ImageVariant>();
-    for (const platform of platforms) {
-      const key = computeBuildKey(build, platform);
-      if (!variantsByKey.has(key)) {
-        const equalBuilds = requests.filter(
-          (other) => other.platforms.includes(platform) && computeBuildKey(other.build, platform) === key,
-        );
-        tools.report(`Building ${equalBuilds.map((other) => other.build.service).join(', ')} for ${platform}`);
-      }
-      const variant = variantsByKey.get(key) ?? (await buildVariant(tools, build, repository, platform));
-      variantsByKey.set(key, variant);
-      await tagImage(tools, variant, repository);
-      variants.set(`${repository}:${variant.tag}`, variant);
-    }
+    for (const platform of platforms) variants.set(...(await ensureVariant(linked, platform)));
     const names = [...variants.keys()].join();
     images.push({
       build,
@@ -101,13 +122,12 @@ export async function buildImages(
 async function buildVariant(
   tools: BuildTools,
   build: ServiceBuild,
-  repository: string,
-  platform: string,
+  { repository, platform, needsLocalImages }: { repository: string; platform: string; needsLocalImages: boolean },
 ): Promise<ImageVariant> {
   const { builder, engine, io } = tools;
   // The temporary name is unique, since other deploys may use the engine at the same time.
   const temporaryName = `${repository}:draft-${generateId(io.random)}`;
-  await builder.build(build, { tag: temporaryName, platform });
+  await builder.build(build, { tag: temporaryName, platform }, { needsLocalImages });
   try {
     const inspected = await engine.get<ImageInspectResponse>(`${getImagePath(temporaryName)}/json`);
     checkPlatform(inspected, build.service, platform);

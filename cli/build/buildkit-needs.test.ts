@@ -47,7 +47,8 @@ test('what both builders do alike needs no BuildKit', () => {
 test('keys, a remote context, and the files of a context can need BuildKit', () => {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'swarm-needs-'));
   const find = (more: Partial<ServiceBuild> = {}): string =>
-    findBuildKitNeed({ service: 'web', context: folder.path, secrets: [], constraints: [], ...more }) ?? '';
+    findBuildKitNeed({ service: 'web', imageNames: [], context: folder.path, secrets: [], constraints: [], ...more }) ??
+    '';
   assert.equal(find({ privileged: false, ssh: {} }), '');
   assert.equal(find({ ssh: { default: '' } }), 'its key "ssh"');
   assert.match(find({ context: 'https://example.com/a.git' }), /remote/);

@@ -3,6 +3,7 @@ import { isAbsolute } from 'node:path';
 import { swarmError } from '../../lib/errors.js';
 import type { FollowSpec } from '../../proto/types.js';
 import type { ServiceBuild } from '../../stackfiles/builds.js';
+import { IMAGE_CONTEXT_PREFIX, SERVICE_CONTEXT_PREFIX } from '../../stackfiles/schema/build.js';
 
 interface BuildRule {
   isBroken: (build: ServiceBuild) => boolean;
@@ -13,9 +14,10 @@ interface BuildRule {
 
 const READS_OUTSIDE = 'it may read only the files of its repository';
 const NEEDS_ADMIN = 'that takes the role admin ("swarm stack follow --role admin")';
-const isImageContext = (location: string): boolean => location.startsWith('docker-image://');
+const isImageContext = (location: string): boolean =>
+  [IMAGE_CONTEXT_PREFIX, SERVICE_CONTEXT_PREFIX].some((prefix) => location.startsWith(prefix));
 
-/** The compiler requires a row for each key of `build`. Null: any value is safe, or `listBuildPaths` has it. */
+/** The compiler requires a row for each key of `build`. Null: any value is safe, or it is a path that the checkout checks. */
 const BUILD_RULES: Readonly<Record<keyof ServiceBuild, BuildRule | null>> = {
   context: { isBroken: ({ context }) => !isAbsolute(context), why: READS_OUTSIDE },
   additional_contexts: {
@@ -44,7 +46,15 @@ const BUILD_RULES: Readonly<Record<keyof ServiceBuild, BuildRule | null>> = {
   privileged: { isBroken: ({ privileged }) => privileged === true, why: NEEDS_ADMIN, isForAdmin: true },
   ...{ dockerfile: null, dockerfile_inline: null, secrets: null, args: null, target: null, platforms: null },
   ...{ no_cache: null, no_cache_filter: null, pull: null, labels: null, extra_hosts: null, shm_size: null },
-  ...{ ulimits: null, tags: null, isolation: null, provenance: null, sbom: null, service: null, constraints: null },
+  ...{
+    ulimits: null,
+    imageNames: null,
+    isolation: null,
+    provenance: null,
+    sbom: null,
+    service: null,
+    constraints: null,
+  },
 };
 
 /** Throws FOLLOW_BUILD_REFUSED. */
@@ -54,12 +64,17 @@ export function checkBuildSettings(build: ServiceBuild, role: FollowSpec['role']
       throw swarmError('FOLLOW_BUILD_REFUSED', { service: build.service, key: `this "${key}"`, why: rule.why });
 }
 
-/** Returns the paths that the docker command may open. Links within a context are sent as links. */
-export function listBuildPaths({ context, dockerfile, additional_contexts = {}, secrets }: ServiceBuild): string[] {
-  const contexts = [context, ...Object.values(additional_contexts).filter((location) => !isImageContext(location))];
+export const listContextFolders = ({ context, additional_contexts = {} }: ServiceBuild): string[] => [
+  context,
+  ...Object.values(additional_contexts).filter((location) => !isImageContext(location)),
+];
+
+/** Returns the files that the docker command may open by their names. Links within a context are sent as links. */
+export function listBuildFiles(build: ServiceBuild): string[] {
+  const { context, dockerfile, secrets } = build;
   const dockerfiles = dockerfile === undefined ? [`${context}/Dockerfile`, `${context}/dockerfile`] : [dockerfile];
   return [
-    ...contexts.flatMap((folder) => [folder, `${folder}/.dockerignore`]),
+    ...listContextFolders(build).map((folder) => `${folder}/.dockerignore`),
     ...dockerfiles.flatMap((file) => [file, `${file}.dockerignore`]),
     ...secrets.flatMap((secret) => ('file' in secret ? secret.file : [])),
   ];

@@ -73,7 +73,7 @@ async function createCheckout(t: TestContext) {
       buildLimits: { memoryBytes: 1 },
     };
     return run('swarm stack deploy-commit', {
-      env: { ...env, OF_THE_DAEMON: PRIVATE },
+      env: { ...env, OF_THE_DAEMON: PRIVATE, PATH: '/nowhere' },
       readStdinBytes: () => Promise.resolve(Buffer.from(JSON.stringify(job))),
       readFile: (path) => {
         const decoded = decodeText(open(path, () => readFileSync(path)));
@@ -197,6 +197,31 @@ test('builds that reach the host, submodules, and mounts of the checkout are ref
   const volume = 'volumes: {data: {driver_opts: {type: none, o: bind, device: "${PWD}/app"}}}';
   const { err } = await deploy(web('volumes: ["data:/data"]') + volume, { role: 'admin' });
   assert.match(err, /mounts a path in the checkout/);
+});
+
+test('a submodule that the ignore file of a build or a mount lists is not needed', async (t) => {
+  const { root, deploy } = await createCheckout(t);
+  const isRefused = async (settings: string, files: Record<string, string>): Promise<boolean> => {
+    for (const [path, text] of Object.entries(files)) writeFileSync(join(root, 'checkout', path), text);
+    const { err } = await deploy(web(settings));
+    assert.match(err, /which is a submodule|cannot run the docker command/);
+    return err.includes('which is a submodule');
+  };
+  assert.equal(await isRefused('build: .', { '.dockerignore': 'site\r\n' }), false);
+  assert.equal(await isRefused('build: .', { '.dockerignore': 'site\n!site/theme/css' }), true);
+  assert.equal(await isRefused('build: .', { 'Dockerfile.dockerignore': '**/theme/*' }), false);
+  assert.equal(await isRefused('build: site/theme', { 'site/theme/.dockerignore': '*' }), true);
+  const named = 'build: {context: app, additional_contexts: {more: site}}';
+  assert.equal(await isRefused(named, { 'app/.dockerignore': 'theme' }), true);
+  assert.equal(await isRefused(named, { 'site/.dockerignore': 'theme' }), false);
+  assert.equal(await isRefused('volumes: ["./site:/site:ro"], build: app', { '.swarmignore': 'theme/' }), false);
+});
+
+test("a commit's files get its id", async (t) => {
+  const { deploy, world } = await createCheckout(t);
+  const { err } = await deploy(web('environment: ["VERSION=${SWARM_COMMIT:?}"]'));
+  assert.match(err, /; no variables$/m);
+  assert.deepEqual(world.named('shop_web').spec.task_template.container_spec.env, [`VERSION=${'a'.repeat(40)}`]);
 });
 
 test("a commit's log names its files, and not the daemon's socket", async (t) => {

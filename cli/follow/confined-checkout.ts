@@ -2,7 +2,7 @@
  * Keeps the deploy of a followed branch within its checkout. Whoever can push to the branch writes its stack files and
  * its links, and the deploy runs as root on a manager.
  */
-import { existsSync, realpathSync } from 'node:fs';
+import { existsSync, lstatSync, realpathSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { swarmError } from '../../lib/errors.js';
 import type { CommitDeployJob } from '../../model/follow/job.js';
@@ -11,8 +11,9 @@ import type { ServiceBuild } from '../../stackfiles/builds.js';
 import { getSubpath } from '../../stackfiles/project-files/paths.js';
 import type { ProjectReader } from '../../stackfiles/project-files/reader.js';
 import type { Io } from '../app.js';
+import { createIgnoreMatcher, readIgnoreFile } from '../build/context-files.js';
 import type { ConfinedCheckout } from '../commands/stack/request.js';
-import { checkBuildSettings, listBuildPaths } from './build-rules.js';
+import { checkBuildSettings, listBuildFiles, listContextFolders } from './build-rules.js';
 
 type CheckoutDescription = Pick<CommitDeployJob, 'checkout' | 'unfetchedPaths' | 'spec' | 'buildLimits'>;
 
@@ -53,7 +54,9 @@ export class CommitCheckoutGuard implements ConfinedCheckout {
       list: (path, options) => {
         this.#checkInside(resolve(projectFolder, path));
         const listing = reader.list(path, options);
-        if (listing !== 'ignored') this.#checkReadable(resolve(projectFolder, path));
+        const isLeftOut = (inner: string, isFolder: boolean): boolean =>
+          typeof listing === 'object' && listing.getTracking(inner, isFolder) === 'left out';
+        if (listing !== 'ignored') this.#checkReadable(resolve(projectFolder, path), isLeftOut);
         return listing;
       },
     };
@@ -61,7 +64,10 @@ export class CommitCheckoutGuard implements ConfinedCheckout {
 
   checkBuild(build: ServiceBuild): void {
     checkBuildSettings(build, this.#job.spec.role);
-    for (const path of listBuildPaths(build)) this.#checkReadable(path);
+    for (const folder of listContextFolders(build)) this.#checkInside(folder);
+    for (const path of listBuildFiles(build)) this.#checkReadable(path);
+    for (const folder of listContextFolders(build))
+      this.#checkReadable(folder, createIgnoreMatcher(readIgnoreFile(build, folder)));
   }
 
   /** What is beside or above the checkout does not exist, but the top of the repository is known by its `.git`. */
@@ -92,12 +98,17 @@ export class CommitCheckoutGuard implements ConfinedCheckout {
     throw swarmError('FILE_UNREADABLE', { path: name ?? path, detail });
   }
 
-  /** Also refuses a path with content that was not fetched, since it would be deployed as empty without a word. */
-  #checkReadable(path: string): string {
+  /**
+   * Also refuses a path with content that was not fetched, since it would be deployed as empty without a word.
+   * `isLeftOut` tells which paths within a folder nothing reads.
+   */
+  #checkReadable(path: string, isLeftOut?: (inner: string, isFolder: boolean) => boolean): string {
     const real = resolveLinks(this.#checkInside(path));
     const unfetched = this.#job.unfetchedPaths.find((name) => {
       const other = join(this.folder, name);
-      return real === other || other.startsWith(`${real}/`) || real.startsWith(`${other}/`);
+      if (!other.startsWith(`${real}/`)) return real === other || real.startsWith(`${other}/`);
+      const isFolder = lstatSync(other, { throwIfNoEntry: false })?.isFile() !== true;
+      return !isLeftOut?.(other.slice(real.length + 1), isFolder);
     });
     if (unfetched !== undefined) throw swarmError('FOLLOW_NOT_FETCHED', { path: unfetched });
     return path;

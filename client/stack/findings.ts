@@ -1,12 +1,18 @@
 /** Adds to the sources of a deploy what its plan shows, so that the managers can ask about it. */
 import { findDeploySources } from '../../model/revision/sources.js';
+import { COMMIT_VARIABLE } from '../../model/variables/names.js';
+import type { BuiltImageRecord } from '../../proto/gen/swarm/v1/BuiltImageRecord.js';
 import type { DeploySources } from '../../proto/gen/swarm/v1/DeploySources.js';
 import type { VariableFinding } from '../../proto/gen/swarm/v1/VariableFinding.js';
 import type { Service, StackRevision } from '../../proto/types.js';
 import { listCapturedValues } from '../../stackfiles/capture.js';
 import { findLostValues } from '../../stackfiles/plan/lost-values.js';
 import { hasChanges } from '../../stackfiles/plan/operations.js';
-import { findChangedVariables, findUnsetVariables } from '../../stackfiles/plan/variable-findings.js';
+import {
+  findAffectedBuilds,
+  findChangedVariables,
+  findUnsetVariables,
+} from '../../stackfiles/plan/variable-findings.js';
 import type { StackSpecs } from '../../stackfiles/stack-specs.js';
 import type { VariableMention } from '../../stackfiles/variables/uses.js';
 import type { DeployContext } from '../context.js';
@@ -40,8 +46,12 @@ export async function withFindings(context: DeployContext, planned: PlannedSourc
     isCompared ? describeReplacedEdit(context, history, planned, { onlyIfRecorded: sources.is_from_web_ui }) : '',
     describeRereadValues(context, { ...planned, stack: plan.stack }),
   ]);
+  const buildVariables = findAffectedBuilds(plan, sources.findings?.build_variables ?? []);
+  const last = findDeploySources(history);
   return {
     ...sources,
+    built_images: listBuiltImages(planned, last),
+    build_variables: [...new Set([...(last?.build_variables ?? []), ...buildVariables.map(({ name }) => name)])].sort(),
     unset_variables: unset.map(({ name }) => name).sort(),
     findings: {
       unset_variables: unset.filter(({ services }) => services.length > 0),
@@ -52,8 +62,17 @@ export async function withFindings(context: DeployContext, planned: PlannedSourc
       reread_values: rereadValues,
       earlier_backups: planned.earlierBackups,
       inactive_services: wanted.inactiveServices ?? [],
+      build_variables: buildVariables,
     },
   };
+}
+
+/** A deploy that builds nothing, or only some services, keeps what is known about the other images. */
+function listBuiltImages({ sources, services }: PlannedSources, last: DeploySources | null): BuiltImageRecord[] {
+  const running = new Set(services.map(({ spec }) => spec.task_template.container_spec.image));
+  const kept = (last?.built_images ?? []).filter(({ name }) => running.has(name));
+  const byName = new Map([...kept, ...sources.built_images].map((record) => [record.name, record]));
+  return [...byName.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
 async function fetchChangedVariables(
@@ -75,6 +94,7 @@ async function fetchChangedVariables(
     ...variables.map(({ name }) => name),
     ...(plan.setVariables ?? []),
     ...sources.shell_variables,
+    ...(sources.absent.includes(COMMIT_VARIABLE) ? [] : [COMMIT_VARIABLE]),
   ]);
   return [
     ...findChangedVariables(plan, mentions, { values, absent: sources.absent, absentBefore, chosen }),

@@ -95,11 +95,11 @@ function isKnownToMatch(local: LocalValue, variable: StoredVariable | undefined)
  * dry run of `swarm stack env set` with the local values: a variable keeps its `secret_id` if its value is unchanged.
  * So this reveals nothing that a caller who may set the variable could not find out anyway.
  */
-async function matchSealedValues(
+export async function matchSealedValues(
   context: DeployContext,
   stack: string,
-  locals: readonly LocalValue[],
-  stored: StoredByName,
+  locals: readonly Pick<LocalValue, 'name' | 'readings'>[],
+  stored: Pick<StoredByName, 'get'>,
 ): Promise<Set<string>> {
   const matching = new Set<string>();
   const sealed = locals.filter(({ name }) => stored.get(name)?.is_plain === false);

@@ -35,7 +35,7 @@ const SHARED_COMMANDS: Readonly<Record<string, string>> = {
   'service update': `${EXTRA_SERVICE_FLAGS} depends-on-add depends-on-rm timeout ignore-quorum no-backup`,
   'stack config': 'env-file format profile',
   'stack deploy':
-    'accept accept-empty-data accept-older-data build convert-folders dry-run editable env-file format message no-backup profile rehearse rollback-on-failure rollback-within set-env show-passwords timeout verbose yes',
+    'accept accept-empty-data accept-older-data build convert-folders dry-run editable env-file format message no-backup profile pull rehearse rollback-on-failure rollback-within set-env show-passwords timeout verbose yes',
   'stack ls': '',
   'stack ps': '',
   'stack rm': 'purge volumes yes',

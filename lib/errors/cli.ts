@@ -64,6 +64,14 @@ export const cliErrors = {
     'the build of {service} for {platform} has failed, so nothing was deployed',
     'FAILED_PRECONDITION',
   ),
+  BUILD_CYCLE: defineError(
+    "the builds start from each other's images, so none can be first: {service} needs {others}",
+    'FAILED_PRECONDITION',
+  ),
+  BASE_IMAGE_NOT_PULLED: defineError(
+    'cannot pull the base image {image}, so nothing was deployed',
+    'FAILED_PRECONDITION',
+  ),
   BUILD_NEEDS_BUILDKIT: defineError(
     'the build of {service} needs BuildKit for {need}, so nothing was deployed. Install the plugin buildx of the docker command (for a followed branch, on every manager), and do not set DOCKER_BUILDKIT=0',
     'FAILED_PRECONDITION',

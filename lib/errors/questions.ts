@@ -80,6 +80,10 @@ export const questionErrors = {
     '{changes}. To go on with the other value, run swarm with --accept changed-variable',
     'Go on with the other value?',
   ),
+  BUILD_VARIABLE: defineQuestion(
+    '{changes}. To go on without those values, run swarm with --accept build-variable',
+    'Go on without those values?',
+  ),
   ENV_FILE_SYNTAX: defineQuestion(
     '{changes}. To go on with these values, run swarm with --accept env-file-syntax',
     'Go on with these values?',

@@ -76,7 +76,7 @@ import { previewServiceChanges } from '../services/requests/preview.js';
 import { ServiceApi } from '../services/requests/services.js';
 import { setStopped } from '../services/requests/stop-start.js';
 import { TaskApi } from '../services/requests/tasks.js';
-import { listVariables, setVariables } from '../services/requests/variables.js';
+import { listVariables, readBuildSecrets, setVariables } from '../services/requests/variables.js';
 import { collectRevisionNeeds } from '../services/revisions/needs.js';
 import { prepareRun, endRun, followRun } from '../services/runs/requests.js';
 import { previewDrain } from '../services/scheduler/drain-preview.js';
@@ -260,6 +260,7 @@ function createHandlers(options: ClusterApiOptions): Handlers {
     endRun: ({ id }) => endRun(options, id),
 
     listStackVariables: ({ stack }) => listVariables(store.view, stack),
+    getBuildSecrets: (request) => ({ values: readBuildSecrets(store.view, request) }),
     setStackVariables: (request, { author }) => setVariables(options, request, author),
 
     listRemovedStacks: () => ({ stacks: stacks.listRemoved() }),

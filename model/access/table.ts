@@ -44,6 +44,7 @@ export const CLUSTER_CALL_ROLES = {
   endRun: 'deploy',
 
   listStackVariables: 'view',
+  getBuildSecrets: 'deploy',
   setStackVariables: 'deploy',
 
   listRemovedStacks: 'view',

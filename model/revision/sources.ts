@@ -34,6 +34,7 @@ export const NO_FINDINGS: DeployFindings = {
   reread_values: [],
   earlier_backups: '',
   inactive_services: [],
+  build_variables: [],
 };
 
 /** Leaves out the findings, and what the managers of a cluster with this feature level cannot store. */
@@ -42,9 +43,17 @@ export function toStorableSources(sources: DeploySources | null, level: number):
   const storable = {
     ...sources,
     findings: null,
-    ...(level < QUESTIONS_LEVEL && { is_from_branch: false, shell_variables: [], unset_variables: [] }),
+    ...(level < QUESTIONS_LEVEL && {
+      is_from_branch: false,
+      shell_variables: [],
+      unset_variables: [],
+      built_images: [],
+      build_variables: [],
+    }),
   };
-  return Buffer.byteLength(JSON.stringify(storable)) > limits.deploy_sources_bytes_max ? null : storable;
+  const fits = (candidate: DeploySources): boolean =>
+    Buffer.byteLength(JSON.stringify(candidate)) <= limits.deploy_sources_bytes_max;
+  return [storable, { ...storable, built_images: [] }].find(fits) ?? null;
 }
 
 export const describeVariableSources = ({ variables }: DeploySources): string =>

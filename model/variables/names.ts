@@ -5,6 +5,15 @@ import { swarmError } from '../../lib/errors.js';
 /** The env file whose variables are also used for `${NAME}` in stack files. */
 export const DEFAULT_ENV_FILE = '.env';
 
+/** A deploy gives this variable the id of the git commit that has its files. */
+export const COMMIT_VARIABLE = 'SWARM_COMMIT';
+
+/**
+ * Whether the variable holds a setting of the command, and so cannot be sealed. A stored HOME counts only where the
+ * shell has none, as for a followed branch, so the local files do not show that it must be plain.
+ */
+export const isCommandVariable = (key: string): boolean => key.startsWith('COMPOSE_') || key === 'HOME';
+
 const KEY_PATTERN = /^[\p{L}\p{N}_.[\]-]{1,200}$/u;
 const FILE_PATTERN = /^[\p{L}\p{N}_./@+ -]{1,200}$/u;
 

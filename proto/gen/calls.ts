@@ -23,6 +23,7 @@ export interface ControlCalls {
   FollowRun: { request: import("./swarm/v1/FollowRunRequest.js").FollowRunRequest; answer: import("./swarm/v1/Task.js").Task; answerName: "Task"; isStream: false };
   EndRun: { request: import("./swarm/v1/EndRunRequest.js").EndRunRequest; answer: import("./swarm/v1/EndRunResponse.js").EndRunResponse; answerName: "EndRunResponse"; isStream: false };
   ListStackVariables: { request: import("./swarm/v1/ListStackVariablesRequest.js").ListStackVariablesRequest; answer: import("./swarm/v1/VariableList.js").VariableList; answerName: "VariableList"; isStream: false };
+  GetBuildSecrets: { request: import("./swarm/v1/GetBuildSecretsRequest.js").GetBuildSecretsRequest; answer: import("./swarm/v1/GetBuildSecretsResponse.js").GetBuildSecretsResponse; answerName: "GetBuildSecretsResponse"; isStream: false };
   SetStackVariables: { request: import("./swarm/v1/SetStackVariablesRequest.js").SetStackVariablesRequest; answer: import("./swarm/v1/VariableList.js").VariableList; answerName: "VariableList"; isStream: false };
   ListRemovedStacks: { request: import("./swarm/v1/ListRemovedStacksRequest.js").ListRemovedStacksRequest; answer: import("./swarm/v1/ListRemovedStacksResponse.js").ListRemovedStacksResponse; answerName: "ListRemovedStacksResponse"; isStream: false };
   ListStackRevisions: { request: import("./swarm/v1/ListStackRevisionsRequest.js").ListStackRevisionsRequest; answer: import("./swarm/v1/ListStackRevisionsResponse.js").ListStackRevisionsResponse; answerName: "ListStackRevisionsResponse"; isStream: false };

@@ -53,6 +53,7 @@ import type { BackupTargetResponseInput as _swarm_v1_BackupTargetResponseInput, 
 import type { BackupTargetSpecInput as _swarm_v1_BackupTargetSpecInput, BackupTargetSpec as _swarm_v1_BackupTargetSpec } from './swarm/v1/BackupTargetSpec.js';
 import type { BackupVolumeRequestInput as _swarm_v1_BackupVolumeRequestInput, BackupVolumeRequest as _swarm_v1_BackupVolumeRequest } from './swarm/v1/BackupVolumeRequest.js';
 import type { BindOptionsInput as _swarm_v1_BindOptionsInput, BindOptions as _swarm_v1_BindOptions } from './swarm/v1/BindOptions.js';
+import type { BuiltImageRecordInput as _swarm_v1_BuiltImageRecordInput, BuiltImageRecord as _swarm_v1_BuiltImageRecord } from './swarm/v1/BuiltImageRecord.js';
 import type { CanaryInput as _swarm_v1_CanaryInput, Canary as _swarm_v1_Canary } from './swarm/v1/Canary.js';
 import type { CanaryStatusInput as _swarm_v1_CanaryStatusInput, CanaryStatus as _swarm_v1_CanaryStatus } from './swarm/v1/CanaryStatus.js';
 import type { CertificateOrderInput as _swarm_v1_CertificateOrderInput, CertificateOrder as _swarm_v1_CertificateOrder } from './swarm/v1/CertificateOrder.js';
@@ -176,6 +177,8 @@ import type { FormerServiceInput as _swarm_v1_FormerServiceInput, FormerService 
 import type { FoundHostPathInput as _swarm_v1_FoundHostPathInput, FoundHostPath as _swarm_v1_FoundHostPath } from './swarm/v1/FoundHostPath.js';
 import type { FreezeForecastInput as _swarm_v1_FreezeForecastInput, FreezeForecast as _swarm_v1_FreezeForecast } from './swarm/v1/FreezeForecast.js';
 import type { GenericResourceInput as _swarm_v1_GenericResourceInput, GenericResource as _swarm_v1_GenericResource } from './swarm/v1/GenericResource.js';
+import type { GetBuildSecretsRequestInput as _swarm_v1_GetBuildSecretsRequestInput, GetBuildSecretsRequest as _swarm_v1_GetBuildSecretsRequest } from './swarm/v1/GetBuildSecretsRequest.js';
+import type { GetBuildSecretsResponseInput as _swarm_v1_GetBuildSecretsResponseInput, GetBuildSecretsResponse as _swarm_v1_GetBuildSecretsResponse } from './swarm/v1/GetBuildSecretsResponse.js';
 import type { GetClusterRequestInput as _swarm_v1_GetClusterRequestInput, GetClusterRequest as _swarm_v1_GetClusterRequest } from './swarm/v1/GetClusterRequest.js';
 import type { GetHealthRequestInput as _swarm_v1_GetHealthRequestInput, GetHealthRequest as _swarm_v1_GetHealthRequest } from './swarm/v1/GetHealthRequest.js';
 import type { GetNetworkResponseInput as _swarm_v1_GetNetworkResponseInput, GetNetworkResponse as _swarm_v1_GetNetworkResponse } from './swarm/v1/GetNetworkResponse.js';
@@ -625,6 +628,7 @@ export interface ProtoGrpcType {
       BackupTargetSpec: MessageTypeDefinition<_swarm_v1_BackupTargetSpecInput, _swarm_v1_BackupTargetSpec>
       BackupVolumeRequest: MessageTypeDefinition<_swarm_v1_BackupVolumeRequestInput, _swarm_v1_BackupVolumeRequest>
       BindOptions: MessageTypeDefinition<_swarm_v1_BindOptionsInput, _swarm_v1_BindOptions>
+      BuiltImageRecord: MessageTypeDefinition<_swarm_v1_BuiltImageRecordInput, _swarm_v1_BuiltImageRecord>
       Canary: MessageTypeDefinition<_swarm_v1_CanaryInput, _swarm_v1_Canary>
       CanaryStatus: MessageTypeDefinition<_swarm_v1_CanaryStatusInput, _swarm_v1_CanaryStatus>
       CertificateOrder: MessageTypeDefinition<_swarm_v1_CertificateOrderInput, _swarm_v1_CertificateOrder>
@@ -748,6 +752,8 @@ export interface ProtoGrpcType {
       FoundHostPath: MessageTypeDefinition<_swarm_v1_FoundHostPathInput, _swarm_v1_FoundHostPath>
       FreezeForecast: MessageTypeDefinition<_swarm_v1_FreezeForecastInput, _swarm_v1_FreezeForecast>
       GenericResource: MessageTypeDefinition<_swarm_v1_GenericResourceInput, _swarm_v1_GenericResource>
+      GetBuildSecretsRequest: MessageTypeDefinition<_swarm_v1_GetBuildSecretsRequestInput, _swarm_v1_GetBuildSecretsRequest>
+      GetBuildSecretsResponse: MessageTypeDefinition<_swarm_v1_GetBuildSecretsResponseInput, _swarm_v1_GetBuildSecretsResponse>
       GetClusterRequest: MessageTypeDefinition<_swarm_v1_GetClusterRequestInput, _swarm_v1_GetClusterRequest>
       GetHealthRequest: MessageTypeDefinition<_swarm_v1_GetHealthRequestInput, _swarm_v1_GetHealthRequest>
       GetNetworkResponse: MessageTypeDefinition<_swarm_v1_GetNetworkResponseInput, _swarm_v1_GetNetworkResponse>

@@ -99,6 +99,8 @@ import type { FormerServiceInput as _swarm_v1_FormerServiceInput, FormerService 
 import type { FoundHostPathInput as _swarm_v1_FoundHostPathInput, FoundHostPath as _swarm_v1_FoundHostPath } from './swarm/v1/FoundHostPath.js';
 import type { FromLeaderInput as _swarm_v1_FromLeaderInput, FromLeader as _swarm_v1_FromLeader } from './swarm/v1/FromLeader.js';
 import type { GenericResourceInput as _swarm_v1_GenericResourceInput, GenericResource as _swarm_v1_GenericResource } from './swarm/v1/GenericResource.js';
+import type { GetBuildSecretsRequestInput as _swarm_v1_GetBuildSecretsRequestInput, GetBuildSecretsRequest as _swarm_v1_GetBuildSecretsRequest } from './swarm/v1/GetBuildSecretsRequest.js';
+import type { GetBuildSecretsResponseInput as _swarm_v1_GetBuildSecretsResponseInput, GetBuildSecretsResponse as _swarm_v1_GetBuildSecretsResponse } from './swarm/v1/GetBuildSecretsResponse.js';
 import type { GlobalJobInput as _swarm_v1_GlobalJobInput, GlobalJob as _swarm_v1_GlobalJob } from './swarm/v1/GlobalJob.js';
 import type { GlobalServiceInput as _swarm_v1_GlobalServiceInput, GlobalService as _swarm_v1_GlobalService } from './swarm/v1/GlobalService.js';
 import type { HealthConfigInput as _swarm_v1_HealthConfigInput, HealthConfig as _swarm_v1_HealthConfig } from './swarm/v1/HealthConfig.js';
@@ -421,6 +423,8 @@ export interface ProtoGrpcType {
       FoundHostPath: MessageTypeDefinition<_swarm_v1_FoundHostPathInput, _swarm_v1_FoundHostPath>
       FromLeader: MessageTypeDefinition<_swarm_v1_FromLeaderInput, _swarm_v1_FromLeader>
       GenericResource: MessageTypeDefinition<_swarm_v1_GenericResourceInput, _swarm_v1_GenericResource>
+      GetBuildSecretsRequest: MessageTypeDefinition<_swarm_v1_GetBuildSecretsRequestInput, _swarm_v1_GetBuildSecretsRequest>
+      GetBuildSecretsResponse: MessageTypeDefinition<_swarm_v1_GetBuildSecretsResponseInput, _swarm_v1_GetBuildSecretsResponse>
       GlobalJob: MessageTypeDefinition<_swarm_v1_GlobalJobInput, _swarm_v1_GlobalJob>
       GlobalService: MessageTypeDefinition<_swarm_v1_GlobalServiceInput, _swarm_v1_GlobalService>
       HealthConfig: MessageTypeDefinition<_swarm_v1_HealthConfigInput, _swarm_v1_HealthConfig>

@@ -77,6 +77,7 @@ const METHOD_POLICIES: Record<string, Record<string, MethodPolicy>> = {
     GetRevisionNeeds: reads(USERS),
     ListServiceRevisions: reads(USERS),
     ListStackVariables: reads(USERS),
+    GetBuildSecrets: reads(USERS),
     SetStackVariables: acts(USERS),
     ListRemovedStacks: reads(USERS),
     ListStackRevisions: reads(USERS),

@@ -14,6 +14,7 @@ import { VARIABLES_LABEL } from '../../model/labels.js';
 import type { VariableList } from '../../proto/gen/swarm/v1/VariableList.js';
 import { makeServiceSpec } from '../../proto/objects.js';
 import type { ServiceSpec } from '../../proto/types.js';
+import { withSecretValues } from '../builds.js';
 import { convertProject } from '../convert/convert.js';
 import { fillServiceTexts } from '../convert/variables.js';
 import { withDefaultUpdateOrders } from '../convert/default-orders.js';
@@ -94,7 +95,7 @@ export async function predictOutcome(
       ...[...specs.secrets, ...specs.configs].map(
         (item) => [`${item.kind} ${item.key}`, fillSecretOrConfig(item, findValue)] as const,
       ),
-      ...builds.map((build) => [`build of ${stack}_${build.service}`, build] as const),
+      ...builds.map((build) => [`build of ${stack}_${build.service}`, withSecretValues(build, findValue)] as const),
     ]);
     return { problems, services: new Map(services), objects };
   } catch (error) {

@@ -57,6 +57,16 @@ export function findUnsetVariables(plan: DeployPlan, mentions: readonly Variable
   });
 }
 
+/** Keeps of each finding the services to which the plan gives another image. */
+export function findAffectedBuilds(plan: DeployPlan, findings: readonly VariableFinding[]): VariableFinding[] {
+  return findings.flatMap((finding) => {
+    const services = finding.services.flatMap((name) =>
+      listAffectedServices(plan, ['services', name.slice(plan.stack.length + 1), 'build']),
+    );
+    return services.length > 0 ? { ...finding, services: listNames(services) } : [];
+  });
+}
+
 /** A number of tasks is often set for one deploy, and its default costs no data. */
 const isScale = ([section, , ...setting]: readonly string[]): boolean =>
   section === 'services' && ['scale', 'deploy.replicas'].includes(setting.join('.'));

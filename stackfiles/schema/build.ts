@@ -68,12 +68,12 @@ const args = pairsResolvedBy((name, raw, node, context) => {
 
 const sshAgents = pairsResolvedBy((_, raw, node, context) => (raw ? toAbsolutePath(raw, node, context) : ''));
 
+export const SERVICE_CONTEXT_PREFIX = 'service:';
+export const IMAGE_CONTEXT_PREFIX = 'docker-image://';
+
 const contexts = pairsResolvedBy((name, raw, node, context) => {
-  if (raw && !raw.startsWith('service:')) return resolveLocation(raw, node, context);
-  const reason = raw
-    ? 'the image of another service cannot be a context: make it a stage of this Dockerfile'
-    : `"${name}" needs a path or a URL`;
-  return reportInvalid(node, context, reason) ?? null;
+  if (!raw) return reportInvalid(node, context, `"${name}" needs a path, a URL or "service:NAME"`) ?? null;
+  return raw.startsWith(SERVICE_CONTEXT_PREFIX) ? raw : resolveLocation(raw, node, context);
 });
 
 function ignoredWithWarning(reason: string): FieldReader<never> {
@@ -119,9 +119,9 @@ const buildKeys = record({
   args: field(args, 'Values for `ARG`. One without a value takes it from the command that deploys.'),
   target: field(text, 'The stage of the Dockerfile to build.'),
   platforms: field(distinct(list(platform)), 'Builds for no other platforms. Default: those of the nodes.'),
-  secrets: field(list(secret), 'Secrets for `RUN --mount=type=secret`.'),
+  secrets: field(list(secret), 'Secrets for `RUN --mount=type=secret`, also from sealed variables.'),
   ssh: field(sshAgents, 'For `RUN --mount=type=ssh`: `default` for your agent, or `ID=PATH` for a key.'),
-  additional_contexts: field(contexts, 'More contexts, by name.'),
+  additional_contexts: field(contexts, 'More contexts, by name. `service:NAME` is the image of that service.'),
   cache_from: field(textList, 'Caches to read.'),
   cache_to: field(textList, 'Caches to write.'),
   no_cache: field(flag, 'Uses no cache.'),
@@ -134,7 +134,7 @@ const buildKeys = record({
   ulimits: field(ulimits, 'Limits of each process during the build.'),
   entitlements: field(textList, 'What the build may do beyond the usual, such as `network.host`.'),
   privileged: field(flag, 'The same as the entitlement `security.insecure`.'),
-  tags: ignoredWithWarning('The image is named by its content.'),
+  tags: field(textList, 'More names under which other builds of the stack find the image, besides `image`.'),
   isolation: ignoredWithWarning('It is for Windows containers.'),
   provenance: attestation,
   sbom: attestation,

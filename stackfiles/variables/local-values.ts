@@ -41,7 +41,7 @@ interface LocalValueInput {
 }
 
 /** Returns the paths in `env_file` of all services. A service's recipe records how its environment is computed. */
-const listServiceEnvFiles = ({ source }: Project): string[] => [
+export const listServiceEnvFiles = ({ source }: Project): string[] => [
   ...new Set([...source.uses.recipes.values()].flatMap(({ env_files }) => env_files)),
 ];
 

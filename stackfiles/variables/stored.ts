@@ -39,12 +39,12 @@ export class StoredVariables {
   /** The names of the sealed variables that the files use where only a plain variable is allowed. */
   readonly misplaced = new Set<string>();
   readonly #byName: ReadonlyMap<string, StoredVariable>;
-  readonly #importedFiles: readonly string[];
+  readonly importedFiles: readonly string[];
   readonly #folder: string;
 
   constructor({ variables, imported_files }: VariableList, projectFolder: string) {
     this.#byName = new Map(variables.map((variable) => [variable.name, variable]));
-    this.#importedFiles = imported_files;
+    this.importedFiles = imported_files;
     this.#folder = projectFolder;
   }
 
@@ -72,7 +72,7 @@ export class StoredVariables {
    * a developer's own copy has settings that must not reach the cluster.
    */
   isImported(path: string): boolean {
-    return this.#importedFiles.includes(this.toProjectFile(path));
+    return this.importedFiles.includes(this.toProjectFile(path));
   }
   /** Returns the placeholders of an env file's stored variables, by their keys. */
   getPlaceholders(file: string): Map<string, string> {

@@ -59,6 +59,7 @@ async function deployCommit(app: App, job: CommitDeployJob): Promise<ExitCode> {
     ...(spec.env_files.length > 0 && { envFile: spec.env_files }),
     ...(spec.profiles.length > 0 && { profile: spec.profiles }),
     skipsAncestors: true,
+    commitId: commit.id,
     // A tag that has moved is no part of the commit.
     ...({ build: true, prune: true, withRegistryAuth: true, resolveImage: 'changed' } as const),
   };

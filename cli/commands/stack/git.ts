@@ -15,6 +15,11 @@ async function runGit(io: Io, folder: string, ...args: string[]): Promise<string
   return code === 0 ? output.trim() : '';
 }
 
+/** Returns "" outside a repository. */
+export async function readHeadId(io: Io, folder: string): Promise<string> {
+  return /^[\da-f]{40,64}$/m.exec(await runGit(io, folder, 'rev-parse', '--verify', '--quiet', 'HEAD'))?.[0] ?? '';
+}
+
 export async function readGitCommit(io: Io, folder: string): Promise<GitCommit | null> {
   const commit = parseCommit(await runGit(io, folder, ...SHOW_COMMIT_ARGS));
   if (!commit) return null;

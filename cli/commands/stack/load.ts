@@ -10,6 +10,7 @@ import { limits } from '../../../lib/limits.js';
 import { suggestWord } from '../../../lib/suggestion.js';
 import { isMissingFile } from '../../../lib/files.js';
 import { validateStackName, deriveStackName } from '../../../model/stack/name.js';
+import { COMMIT_VARIABLE } from '../../../model/variables/names.js';
 import type { Service } from '../../../proto/types.js';
 import { readTextOrHeader } from '../../../stackfiles/encrypted-files.js';
 import {
@@ -28,6 +29,7 @@ import { STACK_LABEL } from '../../../model/labels.js';
 import { listServiceRows } from '../service/ls.js';
 import { buildListRequest } from '../shared.js';
 import { findStackFiles, type StackFilePaths } from './find-files.js';
+import { readHeadId } from './git.js';
 
 /** How much of a secret's or config's file to read: just enough to detect that the file is too large. */
 const READ_BYTES_MAX = limits.config_bytes_max + 1;
@@ -39,6 +41,8 @@ export interface StackFileFlags {
   skipInterpolation?: boolean;
   /** For a followed branch, where the folders above may have the files of another stack. */
   skipsAncestors?: boolean;
+  /** For a followed branch, whose checkout has no repository. */
+  commitId?: string;
 }
 
 /** Help text for the stack operand of commands that read stack files. */
@@ -89,11 +93,12 @@ export async function createLoadInput(
   }
   const workingDir = dirname(toAbsolute(files[0]?.name ?? '-'));
   const defaultName = getDefaultStackName(workingDir);
+  const commitId = options.commitId ?? (await readHeadId(io, workingDir));
   const input: LoadInput = {
     files,
     workingDir,
     ...(defaultName !== '' && { defaultName }),
-    env: io.env,
+    env: { ...(commitId !== '' && { [COMMIT_VARIABLE]: commitId }), ...io.env },
     readFile: (path) => readFile(toAbsolute(path)),
     readData: (path) => io.readBytes(toAbsolute(path), READ_BYTES_MAX),
     readOriginal: (path) => (isRegularFile(path) ? io.readBytes(path, READ_BYTES_MAX) : undefined),
@@ -170,7 +175,7 @@ export async function loadToDeploy(
   operand: string | undefined,
   options: ReadOptions & Pick<LoadInput, 'settings'> & { build?: boolean; isRemote: boolean },
 ): Promise<
-  Pick<LoadedStack, 'project' | 'builds' | 'localValues' | 'captureFiles'> & {
+  Pick<LoadedStack, 'project' | 'builds' | 'inactiveBuilds' | 'localValues' | 'captureFiles'> & {
     stack: string;
     workingDir: string;
     found: StackFilePaths;

@@ -12,6 +12,7 @@ const RESOLVE_IMAGE_MODES = ['always', 'changed', 'never'] as const;
 /** The options that decide what a plan contains. */
 export interface StackPlanFlags extends StackFileFlags, PlanFormatFlags {
   build?: boolean;
+  pull?: boolean;
   /** Copies host folders that the services bind-mount into volumes, and mounts the volumes instead. */
   convertFolders?: boolean;
   /** The converted folders that hold code or settings, which later deploys can update, rather than data. */
@@ -49,6 +50,7 @@ export function addPlanOptions(command: Command, help: PlanHelpTexts): Command {
     collectValues,
   );
   command.addOption(new Option('--build', help.build));
+  command.addOption(new Option('--pull', 'Pull newer base images, and build').implies({ build: true }));
   command.option('--convert-folders', "Turn the project's folders on a host into volumes, with their data");
   command.option(
     '--editable <path>',

@@ -1,5 +1,6 @@
 import type { BuildLimits } from '../../../model/follow/build-calls.js';
 import { QUESTION_CODES } from '../../../model/questions/question.js';
+import { NO_FINDINGS } from '../../../model/revision/sources.js';
 import { withBuiltImages, type NamedBuild, type ServiceBuild } from '../../../stackfiles/builds.js';
 import { checkPlan } from '../../../client/stack/deploy.js';
 import { fetchEnvFileDialect } from '../../../client/stack/env-file-dialect.js';
@@ -58,10 +59,8 @@ export async function buildDeployRequest(
     variableChanges = await resolveSetEnvVisibility(app, name, input, variableChanges);
     return previewVariableChanges(context, name, variableChanges);
   };
-  const { stack, project, builds, localValues, workingDir, sources, warnings, captureFiles } = await loadWithTarget(
-    app,
-    { ...options, io, isRemote, hidesCluster: checkout !== undefined },
-    (io) =>
+  const { stack, project, builds, inactiveBuilds, localValues, workingDir, sources, warnings, captureFiles } =
+    await loadWithTarget(app, { ...options, io, isRemote, hidesCluster: checkout !== undefined }, (io) =>
       loadToDeploy(io, operand, {
         ...options,
         isRemote,
@@ -71,9 +70,14 @@ export async function buildDeployRequest(
         },
         settings: Object.fromEntries(variableChanges.map(({ name, value }) => [name, value])),
       }),
-  );
+    );
   checkSettingsUsed(variableChanges, project);
-  for (const build of builds) checkout?.checkBuild(build);
+  const linkedBuilds =
+    builds.length > 0
+      ? (await import('../../build/build-graph.js')).linkBuilds({ builds, inactiveBuilds }, (build) =>
+          checkout?.checkBuild(build),
+        )
+      : [];
   const { convertFolders, editable } = options;
   const projectFileReader = createProjectReader(io, workingDir);
   /**
@@ -120,7 +124,14 @@ export async function buildDeployRequest(
     ...options,
     accept: QUESTION_CODES,
   });
-  return createRequest(await buildStack(app, stack, builds, { ...options, limits: checkout?.buildLimits }));
+  const { findBuildVariables } = await import('../../build/env-files.js');
+  const findings = {
+    ...(sources.findings ?? NO_FINDINGS),
+    build_variables: await findBuildVariables(context, io, { stack, project, builds }),
+  };
+  const buildOptions = { ...options, limits: checkout?.buildLimits, settings: variableChanges, credentials };
+  const { images, records } = await buildStack(app, stack, linkedBuilds, buildOptions);
+  return { ...createRequest(images), sources: { ...sources, findings, built_images: records } };
 }
 
 /** Caches the credentials of each image, because a credential helper may prompt the user. */

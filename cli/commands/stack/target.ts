@@ -172,6 +172,8 @@ async function listDeploySources(
     is_from_branch: false,
     shell_variables: shellVariables.sort(),
     unset_variables: [],
+    built_images: [],
+    build_variables: [],
     findings: { ...NO_FINDINGS, unread_files: unread },
     repository: checkout === undefined ? null : await identifyGitRepository(io, checkout),
     absent: listAbsentSources(source.uses),

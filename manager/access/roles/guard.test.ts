@@ -26,7 +26,8 @@ const FOR_DEPLOY =
   `createService updateService removeService promote setStopped deployStack recoverObjects preview resolveImage
   createSecret updateSecret removeSecret matchSecret createConfig updateConfig removeConfig createNetwork removeNetwork
   findListeners setMaintenance prepareRun followRun endRun findImageVolumes controlStackFollow unfollowStack
-  commitFilesets uploadFileset previewFileset findProjectVolumes setStackVariables getStackDefinition`.split(/\s+/);
+  commitFilesets uploadFileset previewFileset findProjectVolumes setStackVariables getStackDefinition
+  getBuildSecrets`.split(/\s+/);
 
 const METHODS = Object.keys(getServiceMethods('Control'))
   .filter((name) => !name.startsWith('Stream'))

@@ -92,6 +92,7 @@ export const RESPONSE_REDACTORS: {
         : { ...item, value: item.value && HIDDEN, import_digest: '' },
     ),
   }),
+  getBuildSecrets: unchanged,
   setStackVariables: unchanged,
 
   listRemovedStacks: unchanged,

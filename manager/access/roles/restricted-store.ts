@@ -166,6 +166,7 @@ export const REQUEST_CHECKS: {
     );
   },
   getStackDefinition: ({ stack }, authorizer) => checkStackWritable(authorizer, stack),
+  getBuildSecrets: ({ stack }, authorizer) => checkStackWritable(authorizer, stack),
   setStackVariables: ({ stack }, authorizer) => checkStackWritable(authorizer, stack),
   recoverObjects: ({ stack }, authorizer) => authorizer.checkStack(stack),
   commitFilesets: ({ stack }, authorizer) => authorizer.checkStack(stack),

@@ -14,7 +14,7 @@ import { findOpenDatabases } from './open-database.js';
 import { findPortTakeovers } from './port-takeover.js';
 import { findRenamedStack } from './renamed-stack.js';
 import { findOmittedFiles, findOtherRepository, findReplacedEdit, findUnselectedServices } from './sources.js';
-import { findChangedVariables, findEmptyVariables, findRereadValues } from './variables.js';
+import { findChangedVariables, findEmptyVariables, findRereadValues, findUnreadBuildVariables } from './variables.js';
 import { findForeignVolumes, findSplitData, findUnrestoredBackups } from './volumes.js';
 
 /** In the order in which users read the questions. */
@@ -26,6 +26,7 @@ const RULES: readonly QuestionRule[] = [
   findUnselectedServices,
   findEmptyVariables,
   findChangedVariables,
+  findUnreadBuildVariables,
   findRereadValues,
   // What it does to services.
   findNewDatabasePasswords,

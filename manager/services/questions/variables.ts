@@ -1,7 +1,9 @@
 /** Asks before variables give services values that nobody has chosen. The texts have names, and never a value. */
+import { basename } from 'node:path';
 import { formatShortList } from '../../../lib/short-list.js';
 import { createQuestion } from '../../../model/questions/question.js';
 import { findDeploySources, SHELL_SOURCE, STORED_VARIABLES_SOURCE } from '../../../model/revision/sources.js';
+import { splitVariableName } from '../../../model/variables/names.js';
 import type { DeploySources } from '../../../proto/gen/swarm/v1/DeploySources.js';
 import type { VariableFinding } from '../../../proto/gen/swarm/v1/VariableFinding.js';
 import type { StackRevision } from '../../../proto/types.js';
@@ -26,6 +28,19 @@ export const findEmptyVariables: QuestionRule = ({ deploy }, { view }) => {
       ? `${name} is not set, so ${effect}. Set it, or write \${${name}:-} if it is optional`
       : `${name} names an unset variable in its env file, so ${effect}. Set that, or write $$ for a dollar sign`;
     return createQuestion('EMPTY_VARIABLE', [name], text);
+  });
+};
+
+export const findUnreadBuildVariables: QuestionRule = ({ deploy }, { view }) => {
+  if (!deploy?.sources?.findings) return [];
+  const asked = findDeploySources(view.stackRevisions.byStack(deploy.stack))?.build_variables ?? [];
+  const findings = deploy.sources.findings.build_variables.filter(({ name }) => !asked.includes(name));
+  return [...Map.groupBy(findings, ({ name }) => splitVariableName(name).file)].map(([file, variables]) => {
+    const names = variables.map(({ name }) => name);
+    const keys = formatShortList(names.map((name) => splitVariableName(name).key));
+    const builds = formatShortList([...new Set(variables.flatMap(({ services }) => services))]);
+    const text = `the build of ${builds} copies the folder of ${file}, but gets no stored value of ${keys} that way. Pass what it needs by "build.args" and ARG, or list ${basename(file)} in .dockerignore if it needs none`;
+    return createQuestion('BUILD_VARIABLE', names, text);
   });
 };
 

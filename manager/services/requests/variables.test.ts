@@ -44,6 +44,9 @@ test('variables: no other stack can name, read or set them', async () => {
   });
   assert.doesNotMatch(JSON.stringify(await api.listStackVariables({ stack: 'bank' }, ci)), /psst/);
   assert.equal((await api.setStackVariables(request('shop', { KEY: 'own' }), ci)).variables.length, 1);
+  await assert.rejects(api.getBuildSecrets({ stack: 'bank', names: ['KEY'] }, ci), { code: 'STACK_REFUSED' });
+  assert.deepEqual(await api.getBuildSecrets({ stack: 'shop', names: ['KEY'] }, ci), { values: { KEY: 'own' } });
+  await assert.rejects(api.getBuildSecrets({ stack: 'shop', names: ['../bank/KEY'] }, ci), { code: 'NOT_FOUND' });
 });
 
 test('variables: a large file is stored whole, and one past a limit not at all', async () => {

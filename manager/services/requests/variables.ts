@@ -1,13 +1,16 @@
 /**
  * Serves the users' requests for stored variables: values that the cluster keeps for a stack in place of an env file,
- * each as a secret. A value is either plain, or sealed so that only tasks get it. No response contains a sealed value.
+ * each as a secret. A value is either plain, or sealed so that only tasks get it. Only `readBuildSecrets` returns a
+ * sealed value.
  */
+import { swarmError } from '../../../lib/errors.js';
 import { compareNaturally } from '../../../lib/human.js';
 import { limits } from '../../../lib/limits.js';
 import type { Random } from '../../../lib/random.js';
 import { validateStackName } from '../../../model/stack/name.js';
 import { parseEnvFilePath, parseVariableName } from '../../../model/variables/names.js';
 import { getValueShape } from '../../../model/variables/placeholders.js';
+import type { GetBuildSecretsRequest } from '../../../proto/gen/swarm/v1/GetBuildSecretsRequest.js';
 import type { SetStackVariablesRequest } from '../../../proto/gen/swarm/v1/SetStackVariablesRequest.js';
 import type { VariableList } from '../../../proto/gen/swarm/v1/VariableList.js';
 import type { VariableSetting } from '../../../proto/gen/swarm/v1/VariableSetting.js';
@@ -27,6 +30,18 @@ interface Options {
 
 export const listVariables = (view: StoreView, stack: string): VariableList =>
   describeVariables(readStackVariables(view, stack));
+
+/** Only for a caller who may deploy the stack, and so could have any task print the values. Throws NOT_FOUND. */
+export function readBuildSecrets(view: StoreView, { stack, names }: GetBuildSecretsRequest): Record<string, string> {
+  const { values } = readStackVariables(view, stack);
+  return Object.fromEntries(
+    names.map((name) => {
+      const secret = values.get(name);
+      if (!secret) throw swarmError('NOT_FOUND', { kind: 'variable', ref: name });
+      return [name, secret.spec.data.toString()];
+    }),
+  );
+}
 
 /**
  * Describes a stack's variables for a response. `shape` says whether a value is empty, one word or several. Two fields

@@ -122,6 +122,8 @@ async function planUpload(
     variables: last?.variables ?? [],
     shell_variables: isEdit ? (last?.shell_variables ?? []) : [...env.keys()].sort(),
     unset_variables: [],
+    built_images: [],
+    build_variables: [],
     absent,
     repository: last?.repository ?? null,
     definition_id: '',

@@ -7,10 +7,11 @@
  * and seals a new one. The request's `checkout` describes the user's working copy: the services as the local stack
  * files define them, and the new values.
  */
+import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import { SwarmError } from '../../../../lib/errors.js';
 import { maskValue } from '../../../../model/access/passwords.js';
-import { DEFAULT_ENV_FILE } from '../../../../model/variables/names.js';
+import { DEFAULT_ENV_FILE, splitVariableName } from '../../../../model/variables/names.js';
 import { makeServiceSpec } from '../../../../proto/objects.js';
 import { convertProject } from '../../../../stackfiles/convert/convert.js';
 import type { VariablesRequest } from '../../../../client/stack/change-variables.js';
@@ -19,6 +20,7 @@ import { fetchStoredVariables } from '../../../../client/stack/variables.js';
 import { reviewImport } from '../../../../stackfiles/import/review.js';
 import { examineStack, type LoadInput } from '../../../../stackfiles/load.js';
 import type { App } from '../../../app.js';
+import { listBundledKeys, listCopyingBuilds } from '../../../build/env-files.js';
 import { createClusterContext } from '../../../cluster-client.js';
 import { collectValues } from '../../../flags/define.js';
 import { createLoadInput, type StackFileFlags } from '../load.js';
@@ -82,19 +84,33 @@ export async function reviewImportedVariables(
     ]);
     return request;
   }
+  const before = await fetchStoredVariables(createClusterContext(app), stack);
   const { plain, warnings } = await reviewImport(input, {
     stack,
     file: imported_file,
     text,
     values: new Map(set.map(({ name, value }) => [name, value])),
-    before: await fetchStoredVariables(createClusterContext(app), stack),
+    before,
     after: await app.cluster.setStackVariables({ stack, set, remove: [], imported_file, dry_run: true }),
   });
   app.warn(warnings);
+  // Every visitor gets these values, and a build argument must be plain.
+  for (const { name, value } of listBundledVariables(input, request))
+    if (maskValue(name, value) === value && !before.variables.some((item) => item.name === name)) plain.push(name);
   return {
     ...request,
     set: set.map((setting) => (plain.includes(setting.name) ? { ...setting, visibility: 'plain' } : setting)),
   };
+}
+
+/** Returns the imported variables that a build reads from its copy of the file. */
+function listBundledVariables(input: LoadInput, { set, imported_file }: VariablesRequest): VariablesRequest['set'] {
+  const { project, builds } = examineStack(input);
+  const path = resolve(project.source.folder, imported_file);
+  if (listCopyingBuilds(builds, path).length === 0) return [];
+  const toKey = ({ name }: { name: string }): string => splitVariableName(name).key;
+  const keys = listBundledKeys(builds, path, set.map(toKey));
+  return set.filter((setting) => keys.includes(toKey(setting)));
 }
 
 /**

@@ -10,7 +10,13 @@ import { resolve } from 'node:path';
 import { swarmError } from '../../../../lib/errors.js';
 import { formatShortList } from '../../../../lib/short-list.js';
 import { validateStackName } from '../../../../model/stack/name.js';
-import { DEFAULT_ENV_FILE, parseEnvFilePath, formatVariableName } from '../../../../model/variables/names.js';
+import {
+  COMMIT_VARIABLE,
+  DEFAULT_ENV_FILE,
+  parseEnvFilePath,
+  formatVariableName,
+  isCommandVariable,
+} from '../../../../model/variables/names.js';
 import type { VariableSetting } from '../../../../proto/gen/swarm/v1/VariableSetting.js';
 import { findDerivations, parseDotenv } from '../../../../stackfiles/variables/dotenv.js';
 import {
@@ -88,8 +94,7 @@ Examples:
         value,
         generate: false,
         derived_from: derivations.get(key)?.sources ?? [],
-        // COMPOSE_* variables configure the command, not a task, so they cannot be sealed.
-        visibility: plain.includes(key) || key.startsWith('COMPOSE_') ? 'plain' : 'as_before',
+        visibility: plain.includes(key) || isCommandVariable(key) ? 'plain' : 'as_before',
       }));
       const request = { stack, set: variableSettings, remove: [], imported_file, mayReplace: options.replace };
       const reviewed = await reviewImportedVariables(app, localStackFiles, request, text);
@@ -120,6 +125,8 @@ function parseImportedFile(path: string, content: string, { env }: Io, { raw, as
     ),
   ];
   if (problems.length > 0) throw swarmError('USAGE', { why: problems.slice(0, 10).join('\n') });
+  // Its line is for Compose. A stored value would hide the id of every later commit.
+  variables.delete(COMMIT_VARIABLE);
   if (variables.size === 0) throw swarmError('USAGE', { why: `${path} has no variables` });
   return { variables, derivations: findDerivations(raw ? '' : text, shellVariables) };
 }

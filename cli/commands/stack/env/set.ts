@@ -7,6 +7,7 @@
 import { Option } from 'commander';
 import { swarmError } from '../../../../lib/errors.js';
 import { validateStackName } from '../../../../model/stack/name.js';
+import { isCommandVariable } from '../../../../model/variables/names.js';
 import type { VariableSetting } from '../../../../proto/gen/swarm/v1/VariableSetting.js';
 import type { Io } from '../../../app.js';
 import type { AddCommand } from '../../shared.js';
@@ -68,11 +69,11 @@ async function readVariableSettings(
     throw swarmError('USAGE', {
       why: 'write each variable as NAME=VALUE, or give only one NAME to have its value read',
     });
-  const visibility = plain ? 'plain' : sealed ? 'sealed' : 'as_before';
   return Promise.all(
     assignments.map(async (assignment) => {
       const { name, value: givenValue } = parseAssignment(assignment);
       const value = givenValue ?? (generate ? '' : await readValue(io, name));
+      const visibility = plain ? 'plain' : sealed ? 'sealed' : isCommandVariable(name) ? 'plain' : 'as_before';
       return { name, value, generate: generate && givenValue === undefined, visibility, derived_from: [] };
     }),
   );

@@ -52,6 +52,8 @@ import type { FindProjectVolumesRequestInput as _swarm_v1_FindProjectVolumesRequ
 import type { FindProjectVolumesResponseInput as _swarm_v1_FindProjectVolumesResponseInput, FindProjectVolumesResponse as _swarm_v1_FindProjectVolumesResponse } from '../../swarm/v1/FindProjectVolumesResponse.js';
 import type { FollowRunRequestInput as _swarm_v1_FollowRunRequestInput, FollowRunRequest as _swarm_v1_FollowRunRequest } from '../../swarm/v1/FollowRunRequest.js';
 import type { FollowStackRequestInput as _swarm_v1_FollowStackRequestInput, FollowStackRequest as _swarm_v1_FollowStackRequest } from '../../swarm/v1/FollowStackRequest.js';
+import type { GetBuildSecretsRequestInput as _swarm_v1_GetBuildSecretsRequestInput, GetBuildSecretsRequest as _swarm_v1_GetBuildSecretsRequest } from '../../swarm/v1/GetBuildSecretsRequest.js';
+import type { GetBuildSecretsResponseInput as _swarm_v1_GetBuildSecretsResponseInput, GetBuildSecretsResponse as _swarm_v1_GetBuildSecretsResponse } from '../../swarm/v1/GetBuildSecretsResponse.js';
 import type { GetClusterRequestInput as _swarm_v1_GetClusterRequestInput, GetClusterRequest as _swarm_v1_GetClusterRequest } from '../../swarm/v1/GetClusterRequest.js';
 import type { GetHealthRequestInput as _swarm_v1_GetHealthRequestInput, GetHealthRequest as _swarm_v1_GetHealthRequest } from '../../swarm/v1/GetHealthRequest.js';
 import type { GetNetworkResponseInput as _swarm_v1_GetNetworkResponseInput, GetNetworkResponse as _swarm_v1_GetNetworkResponse } from '../../swarm/v1/GetNetworkResponse.js';
@@ -493,6 +495,15 @@ export interface ControlClient extends grpc.Client {
   getBackupTarget(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_BackupTarget>): grpc.ClientUnaryCall;
   getBackupTarget(argument: _swarm_v1_GetRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_BackupTarget>): grpc.ClientUnaryCall;
   getBackupTarget(argument: _swarm_v1_GetRequestInput, callback: grpc.requestCallback<_swarm_v1_BackupTarget>): grpc.ClientUnaryCall;
+  
+  GetBuildSecrets(argument: _swarm_v1_GetBuildSecretsRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_GetBuildSecretsResponse>): grpc.ClientUnaryCall;
+  GetBuildSecrets(argument: _swarm_v1_GetBuildSecretsRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_GetBuildSecretsResponse>): grpc.ClientUnaryCall;
+  GetBuildSecrets(argument: _swarm_v1_GetBuildSecretsRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_GetBuildSecretsResponse>): grpc.ClientUnaryCall;
+  GetBuildSecrets(argument: _swarm_v1_GetBuildSecretsRequestInput, callback: grpc.requestCallback<_swarm_v1_GetBuildSecretsResponse>): grpc.ClientUnaryCall;
+  getBuildSecrets(argument: _swarm_v1_GetBuildSecretsRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_GetBuildSecretsResponse>): grpc.ClientUnaryCall;
+  getBuildSecrets(argument: _swarm_v1_GetBuildSecretsRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_GetBuildSecretsResponse>): grpc.ClientUnaryCall;
+  getBuildSecrets(argument: _swarm_v1_GetBuildSecretsRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_GetBuildSecretsResponse>): grpc.ClientUnaryCall;
+  getBuildSecrets(argument: _swarm_v1_GetBuildSecretsRequestInput, callback: grpc.requestCallback<_swarm_v1_GetBuildSecretsResponse>): grpc.ClientUnaryCall;
   
   GetCluster(argument: _swarm_v1_GetClusterRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Cluster>): grpc.ClientUnaryCall;
   GetCluster(argument: _swarm_v1_GetClusterRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Cluster>): grpc.ClientUnaryCall;
@@ -1448,6 +1459,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   GetBackupTarget: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_BackupTargetInput>;
   
+  GetBuildSecrets: grpc.handleUnaryCall<_swarm_v1_GetBuildSecretsRequest, _swarm_v1_GetBuildSecretsResponseInput>;
+  
   GetCluster: grpc.handleUnaryCall<_swarm_v1_GetClusterRequest, _swarm_v1_ClusterInput>;
   
   GetConfig: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_ConfigInput>;
@@ -1689,6 +1702,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   FollowStack: MethodDefinition<_swarm_v1_FollowStackRequestInput, _swarm_v1_StackFollowInput, _swarm_v1_FollowStackRequest, _swarm_v1_StackFollow>
   GetAlertChannel: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_AlertChannelInput, _swarm_v1_GetRequest, _swarm_v1_AlertChannel>
   GetBackupTarget: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_BackupTargetInput, _swarm_v1_GetRequest, _swarm_v1_BackupTarget>
+  GetBuildSecrets: MethodDefinition<_swarm_v1_GetBuildSecretsRequestInput, _swarm_v1_GetBuildSecretsResponseInput, _swarm_v1_GetBuildSecretsRequest, _swarm_v1_GetBuildSecretsResponse>
   GetCluster: MethodDefinition<_swarm_v1_GetClusterRequestInput, _swarm_v1_ClusterInput, _swarm_v1_GetClusterRequest, _swarm_v1_Cluster>
   GetConfig: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_ConfigInput, _swarm_v1_GetRequest, _swarm_v1_Config>
   GetDnsZone: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_DnsZoneInput, _swarm_v1_GetRequest, _swarm_v1_DnsZone>

@@ -11,6 +11,7 @@ export interface DeployFindingsInput {
   'reread_values'?: (string)[];
   'inactive_services'?: (string)[];
   'earlier_backups'?: (string);
+  'build_variables'?: (_swarm_v1_VariableFindingInput)[];
 }
 
 export interface DeployFindings {
@@ -22,4 +23,5 @@ export interface DeployFindings {
   'reread_values': (string)[];
   'inactive_services': (string)[];
   'earlier_backups': (string);
+  'build_variables': (_swarm_v1_VariableFinding)[];
 }

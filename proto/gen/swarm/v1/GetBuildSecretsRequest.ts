@@ -1,0 +1,12 @@
+// Original file: proto/variable.proto
+
+
+export interface GetBuildSecretsRequestInput {
+  'stack'?: (string);
+  'names'?: (string)[];
+}
+
+export interface GetBuildSecretsRequest {
+  'stack': (string);
+  'names': (string)[];
+}
