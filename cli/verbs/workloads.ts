@@ -122,6 +122,11 @@ export const taskVerbs: readonly CommandVerb[] = [
 ];
 
 export const imageVerbs: readonly CommandVerb[] = [
+  verb(
+    'outdated',
+    'List the images and base images that have a newer version',
+    () => import('../commands/image/outdated.js'),
+  ),
   verb('prune', 'Remove unused images from all nodes', () => import('../commands/image/prune.js')),
   verb(
     'push',

@@ -3,6 +3,8 @@ import test from 'node:test';
 import { SimClock } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { silentLog } from '../../../lib/log.js';
+import { STACK_LABEL } from '../../../model/labels.js';
+import { makeStackFollow } from '../../../proto/follow-objects.js';
 import { makeService } from '../../../proto/objects.js';
 import { localStore, storeWith } from '../../testing/store.js';
 import { resolveImage, type ImageRegistry } from './digests.js';
@@ -64,7 +66,14 @@ test('an invalid image reference is refused', async () => {
 test('without given credentials, those of a service are used, but only for the same registry', async () => {
   const container_spec = { image: 'reg:5000/app:1', pull_options: { registry_auth: 'stored' } };
   const object = makeService({ id: 's1', spec: { name: 'web', task_template: { container_spec } } });
-  const { view } = await storeWith(new SimClock(), [{ action: 'create', kind: 'service', object }]);
+  const task_template = { container_spec: { image: 'swarm.internal/shop/app:1' } };
+  const built = makeService({ id: 's2', spec: { name: 'shop_app', labels: { [STACK_LABEL]: 'shop' }, task_template } });
+  const follow = makeStackFollow({ id: 'shop', credentials: { registry_logins: { 'reg:5000': 'of the branch' } } });
+  const { view } = await storeWith(new SimClock(), [
+    { action: 'create', kind: 'service', object },
+    { action: 'create', kind: 'service', object: built },
+    { action: 'create', kind: 'stack_follow', object: follow },
+  ]);
   const asked: string[] = [];
   const registry: ImageRegistry = {
     distribution: (_, auth) => {
@@ -78,5 +87,7 @@ test('without given credentials, those of a service are used, but only for the s
   await ask('reg:5000/app:2', 'given');
   await ask('elsewhere:5000/app:1');
   await ask('reg:5000/app:2', '', []);
-  assert.deepEqual(asked, ['stored', 'given', '', '']);
+  await ask('reg:5000/base:1', '', ['shop_app']);
+  await ask('elsewhere:5000/base:1', '', ['shop_app']);
+  assert.deepEqual(asked, ['stored', 'given', '', '', 'of the branch', '']);
 });

@@ -1,7 +1,9 @@
 import { getErrorMessage, SwarmError } from '../../../lib/errors.js';
 import type { Log } from '../../../lib/log.js';
-import { withDigest } from '../../../model/image/reference.js';
+import { isBuiltImageOfStack } from '../../../model/image/built.js';
+import { parseImageRegistry, withDigest } from '../../../model/image/reference.js';
 import { selectRegistryLogin } from '../../../model/image/registry-login.js';
+import { readStackLabel } from '../../../model/labels.js';
 import type { ResolveImageRequest } from '../../../proto/gen/swarm/v1/ResolveImageRequest.js';
 import type { ResolveImageResponse } from '../../../proto/gen/swarm/v1/ResolveImageResponse.js';
 import type { Platform } from '../../../proto/types.js';
@@ -18,7 +20,8 @@ export async function resolveImage(
   { image, registry_auth, services, dry_run }: ResolveImageRequest,
 ): Promise<ResolveImageResponse> {
   checkImage(image);
-  return queryRegistry(options, image, registry_auth || findStoredAuth(view, image, services), { isDryRun: dry_run });
+  const auth = registry_auth || findStoredAuth(view, image, services) || findBuildAuth(view, image, services);
+  return queryRegistry(options, image, auth, { isDryRun: dry_run });
 }
 
 /** Like `resolveImage`, but for an image that is already validated, and with exactly the given credentials. */
@@ -45,6 +48,17 @@ export function findStoredAuth(view: StoreView, image: string, services: readonl
     const container = view.services.byName(name)?.spec.task_template.container_spec;
     const auth = container ? selectRegistryLogin(image, container) : '';
     if (auth !== '') return auth;
+  }
+  return '';
+}
+
+/** A built image has no login, so its base images need that of the followed branch which has built it. */
+function findBuildAuth(view: StoreView, image: string, services: readonly string[]): string {
+  for (const { spec } of services.flatMap((name) => view.services.byName(name) ?? [])) {
+    const stack = readStackLabel(spec.labels);
+    const logins = view.stackFollows.get(stack)?.credentials?.registry_logins ?? {};
+    const [, login] = Object.entries(logins).find(([registry]) => registry === parseImageRegistry(image)) ?? [];
+    if (login && isBuiltImageOfStack(stack, spec.task_template.container_spec.image)) return login;
   }
   return '';
 }
