@@ -7,7 +7,7 @@ import type { Log } from '../../lib/log.js';
 import type { MemoryGate } from '../memory-gate.js';
 import type { NodeCallHandlers } from '../server/calls.js';
 import { trimBuildCache } from './cache.js';
-import { BUILD_CGROUP, createBuildCgroup, removeBuildCgroup } from './cgroup.js';
+import { BUILD_CGROUP, createBuildCgroup, hasBuildCgroup, removeBuildCgroup } from './cgroup.js';
 
 /** Below this, no compiler starts, and the engine would refuse a limit of a few megabytes. */
 const MEMORY_BYTES_MIN = 64 * 1024 * 1024;
@@ -16,40 +16,50 @@ export function createBuildHandlers(
   engine: EngineClient,
   { memoryGate, clock, log }: { memoryGate: MemoryGate; clock: Clock; log: Log },
 ): NodeCallHandlers<'build-begin' | 'build-end'> {
-  let leaveGate: Cancel | undefined;
+  /** By stack, what ends its build here. */
+  const builds = new Map<string, Cancel>();
+  let isTrimDue = false;
   return {
-    'build-begin': async ({ usesBuildKit }, { signal }) => {
-      // The swarm builds one commit at a time. A leader that is lost during a build does not report its end.
-      leaveGate?.();
+    'build-begin': async ({ stack = '', usesBuildKit }, { signal }) => {
+      // A leader that is lost during a build does not report its end.
+      builds.get(stack)?.();
       const leave = await memoryGate.enter({ isDeferrable: false, signal });
-      const cancelTimeout = clock.after(limits.follow_deploy_ms, leave);
-      leaveGate = () => {
+      const end = (): void => {
         cancelTimeout();
         leave();
+        builds.delete(stack);
       };
+      const cancelTimeout = clock.after(limits.follow_deploy_ms, end);
+      const isFirst = builds.size === 0;
+      builds.set(stack, end);
       const memoryBytes = Math.max(
         MEMORY_BYTES_MIN,
         Math.round(limits.build_memory_ratio * memoryGate.readAvailableBytes()),
       );
       if (!usesBuildKit || !(await honorsCgroupParent(engine))) return { memoryBytes };
       try {
-        await createBuildCgroup(memoryBytes);
+        // All builds share the limit. A lower one would kill the build that has used the memory.
+        if (isFirst || !hasBuildCgroup()) await createBuildCgroup(memoryBytes);
         return { memoryBytes, cgroupParent: BUILD_CGROUP };
       } catch (error) {
         log.warn({ reason: getErrorMessage(error) }, 'cannot create the cgroup that limits builds');
         return { memoryBytes };
       }
     },
-    'build-end': async ({ usesBuildKit, hasBuilt }) => {
-      leaveGate?.();
+    'build-end': async ({ stack = '', usesBuildKit, hasBuilt }) => {
+      builds.get(stack)?.();
+      isTrimDue ||= hasBuilt;
+      // The unnamed images of another build would count as cache.
+      if (builds.size > 0) return {};
       if (usesBuildKit)
         await removeBuildCgroup().catch((error: unknown) =>
           log.info({ reason: getErrorMessage(error) }, 'the cgroup of builds stays until the next build'),
         );
-      if (hasBuilt)
-        await trimBuildCache(engine, usesBuildKit).catch((error: unknown) => {
-          throw swarmError('ENGINE_REFUSED', { action: 'trimming the build cache', detail: getErrorMessage(error) });
-        });
+      if (!isTrimDue) return {};
+      isTrimDue = false;
+      await trimBuildCache(engine, usesBuildKit).catch((error: unknown) => {
+        throw swarmError('ENGINE_REFUSED', { action: 'trimming the build cache', detail: getErrorMessage(error) });
+      });
       return {};
     },
   };

@@ -20,6 +20,8 @@ function listCgroups(memoryBytes: number): [folder: string, settings: Record<str
   ];
 }
 
+export const hasBuildCgroup = (): boolean => listCgroups(0).every(([folder]) => existsSync(folder));
+
 export async function createBuildCgroup(memoryBytes: number): Promise<void> {
   for (const [folder, settings] of listCgroups(memoryBytes)) {
     if (!existsSync(folder)) await mkdir(folder);
