@@ -60,7 +60,9 @@ function hasEnded(follow: StackFollow, requested: StackFollow): boolean {
   const state = getFollowState(follow);
   if (state === 'paused') return true;
   const getsAnotherTry = state === 'cancelled' && follow.tried_commit === '';
-  const isWorking = getsAnotherTry || state === 'checking' || state === 'preparing' || state === 'deploying';
+  // A host may never come back.
+  const isHeldBriefly = state === 'waiting' && follow.waiting?.hold !== 'host';
+  const isWorking = getsAnotherTry || isHeldBriefly || ['checking', 'preparing', 'deploying'].includes(state);
   return follow.checks_done >= requested.checks_requested && !isWorking;
 }
 
@@ -72,7 +74,9 @@ function reportEnd(follow: StackFollow, logPrinter: CommitLogPrinter): ExitCode 
   const { message } = getFollowDetails(follow);
   const code = (state === 'unreachable' ? fetchFailure : attempt)?.error_code ?? '';
   let advice = '';
-  if (state === 'failed') logPrinter.printEnd(follow);
+  if (state === 'failed' || state === 'waiting') logPrinter.printEnd(follow);
+  if (state === 'failed' && attempt?.revision)
+    advice = `\nPush a fix, or try it again: swarm stack follow ${stack} --now`;
   if (state === 'awaits_consent' && attempt)
     advice = `\nTo deploy it as it is: swarm stack follow ${stack} --approve ${formatCommitId(attempt.commit)}`;
   if (code === 'GIT_UNREACHABLE' && deployKey !== '')

@@ -4,23 +4,25 @@ import { formatSpan } from '../../lib/format.js';
 import { computeKeyFingerprint, parseGitRemote } from '../../model/follow/remote.js';
 import { formatPollInterval } from '../../model/follow/spec.js';
 import {
-  describeFollowAttempt,
   describeFollowSource,
   describeFollowState,
   getFollowDetails,
   getFollowState,
 } from '../../model/follow/state.js';
 import { describeStatusQueue } from '../../model/follow/status-queue.js';
+import { describeCommitVerdict, judgeHeadCommit, listCommitVerdicts } from '../../model/follow/verdict.js';
 import { formatCommitId } from '../../model/revision/commit.js';
-import type { StackFollow } from '../../proto/types.js';
+import type { GitCommit, StackFollow } from '../../proto/types.js';
 import { joinLines } from './escape.js';
 import { renderList, type ListColumn } from './list.js';
+
+const formatHeadId = (commit: GitCommit | undefined): string => (commit ? formatCommitId(commit) : '');
 
 const COLUMNS: readonly ListColumn<StackFollow>[] = [
   { key: 'Stack', header: 'STACK', value: ({ id }) => id },
   { key: 'Repository', header: 'REPOSITORY', value: ({ spec }) => spec.url },
   { key: 'Branch', header: 'BRANCH', value: ({ spec }) => spec.branch },
-  { key: 'Commit', header: 'COMMIT', value: ({ attempt }) => (attempt ? formatCommitId(attempt.commit) : '') },
+  { key: 'Commit', header: 'COMMIT', value: (follow) => formatHeadId(judgeHeadCommit(follow)?.commit) },
   { key: 'State', header: 'STATE', value: (follow) => getFollowState(follow).replace('_', ' ') },
 ];
 
@@ -33,7 +35,9 @@ const describeHostKey = ({ host_key }: StackFollow): string =>
 export function renderFollow(follow: StackFollow, now: Millis): string {
   const { id, spec, pause, attempt, fetch_failure: failure } = follow;
   const state = getFollowState(follow);
-  const since = pause?.at ?? (state === 'unreachable' ? failure?.since : attempt?.ended_at || attempt?.started_at);
+  const [head, ...earlier] = listCommitVerdicts(follow);
+  const lastTried = follow.waiting && earlier.find(({ commit }) => commit.id === attempt?.commit.id);
+  const since = pause?.at ?? (state === 'unreachable' ? failure?.since : head?.since);
   const rows = {
     State:
       describeFollowState(follow) +
@@ -41,7 +45,8 @@ export function renderFollow(follow: StackFollow, now: Millis): string {
     [state === 'awaits_consent' ? 'Question' : 'Reason']: pause
       ? ''
       : getFollowDetails(follow).message.replaceAll('\n', ' '),
-    'Last commit': attempt && (pause || state === 'unreachable') ? describeFollowAttempt(attempt) : '',
+    'Last commit': head && (pause || state === 'unreachable') ? describeCommitVerdict(head) : '',
+    'Before it': lastTried ? describeCommitVerdict(lastTried) : '',
     Files: [...spec.compose_files, ...spec.env_files].join(', '),
     Profiles: spec.profiles.join(', '),
     Role: [spec.role, ...spec.shared].join(', with '),
@@ -54,13 +59,14 @@ export function renderFollow(follow: StackFollow, now: Millis): string {
     Logins: follow.registries.join(', '),
   };
   const advice: Partial<Record<typeof state, string>> = {
-    paused: `To go on: swarm stack follow ${id} --resume`,
+    paused: `To go on: ${pause?.cause === 'stop' ? 'start the stopped services, or run ' : ''}swarm stack follow ${id} --resume`,
     failed: `To see why: swarm stack follow ${id} --log`,
     awaits_consent: `To deploy it as it is: swarm stack follow ${id} --approve ${attempt?.commit.id.slice(0, 7)}`,
   };
   return joinLines([
     `Stack ${id} follows ${describeFollowSource(follow)}`,
     ...Object.entries(rows).flatMap(([name, value]) => (value === '' ? [] : `  ${`${name}:`.padEnd(13)}${value}`)),
+    ...(head?.outcome === 'live_with_warnings' ? head.warnings.map((text) => `Warning: ${text}`) : []),
     ...(advice[state] === undefined ? [] : [advice[state]]),
   ]);
 }
@@ -89,6 +95,10 @@ export function toFollowJson(follow: StackFollow): object {
     ...getFollowDetails(follow),
     commit: attempt?.commit ?? null,
     revision: attempt?.revision || null,
+    commits: listCommitVerdicts(follow).map(({ commit, outcome, waitsFor, errorCode, revision, since, warnings }) => ({
+      ...{ id: commit.id, outcome, waits_for: waitsFor ?? null, error_code: errorCode || null },
+      ...{ revision: revision || null, since, warnings },
+    })),
     pause,
     deploy_key: follow.deploy_key,
     host_key: follow.host_key && computeKeyFingerprint(follow.host_key),

@@ -15,11 +15,15 @@ export const followErrors = {
     'FAILED_PRECONDITION',
   ),
   FOLLOW_CANCELLED: defineError(
-    'this commit is no longer wanted: a user has paused or changed the following of stack {stack}',
+    'this commit is no longer wanted: stack {stack} has a newer one, or a user has paused or changed its following',
     'FAILED_PRECONDITION',
   ),
   FOLLOW_INTERRUPTED: defineError('the deploy was interrupted: {why}', 'UNAVAILABLE', { retryable: true }),
   FOLLOW_ENDED_EARLY: defineError('the deploy has ended without a result: {why}', 'FAILED_PRECONDITION'),
+  FOLLOW_RELEASE_FAILED: defineError(
+    'the commit has the same release as revision {number}, which has failed. Push a fix, or try it again: swarm stack follow {stack} --now',
+    'FAILED_PRECONDITION',
+  ),
   FOLLOW_NO_SERVICES: defineError(
     'the commit selects no service, so nothing was changed. Check the profiles and files of "swarm stack follow {stack}". To remove the stack, use "swarm stack rm {stack}"',
     'FAILED_PRECONDITION',

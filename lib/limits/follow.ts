@@ -2,7 +2,6 @@
 export const followLimits = {
   /** Each costs the leader a run of git in every interval. */
   followed_stacks_max: 100,
-  follow_interval_ms: 60_000,
   follow_interval_ms_min: 2_000,
   follow_interval_ms_max: 24 * 3_600_000,
   /** The settings and credentials are written to the raft log again with each attempt. */
@@ -18,7 +17,18 @@ export const followLimits = {
   /** The size of one commit, both as it is downloaded and as its files. It shares a disk with the raft log. */
   follow_repository_bytes_max: 512 * 1024 * 1024,
   follow_repository_files_max: 100_000,
-  /** The commits of all other stacks wait for a fetch, and for a build. */
+  /**
+   * Commits that are fetched and built at once. Each has a client of its own, and three of them fit a host of 1 GB.
+   * Their builds share `build_memory_ratio`.
+   */
+  follow_builds_max: 3,
+  /** A commit waits this long for the one before it to end, so that a burst of quick commits runs one at a time. */
+  follow_build_turn_ms: 5_000,
+  /** A wait that ends by itself, such as for a rollout, is a problem only after this time. */
+  follow_wait_ms: 600_000,
+  /** The commits before the last attempt whose verdicts are kept. */
+  follow_earlier_commits_max: 10,
+  /** A fetch and a build keep their place among `follow_builds_max` for no longer. */
   follow_fetch_ms: 600_000,
   follow_deploy_ms: 3_600_000,
   /** A commit may itself be what has ended its attempts, such as by a build that takes the leader's host down. */

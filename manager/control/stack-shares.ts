@@ -27,7 +27,7 @@ import type { ShareWithStackRequest } from '../../proto/gen/swarm/v1/ShareWithSt
 import type { Cluster, ServiceSpec, StackFollow } from '../../proto/types.js';
 import { getNodeLevel } from '../rules/objects/levels.js';
 import { redactStackFollow } from '../rules/objects/redact.js';
-import { updateFollow, withRetry } from '../services/follows/record.js';
+import { planFollowUpdate, withRetry } from '../services/follows/record.js';
 import type { Store, StoreChange, StoreView } from '../store/types.js';
 import { StackAuthorizer } from '../access/roles/stack-authorizer.js';
 
@@ -52,7 +52,8 @@ export async function shareWithStack(
       decodeConsent(request),
     );
     const follow = view.stackFollows.get(stack);
-    const retries = added.length > 0 && follow && isRefused(follow) ? [updateFollow(withRetry(follow))] : [];
+    const retries =
+      added.length > 0 && follow && isRefused(follow) ? planFollowUpdate(view, withRetry(view, follow)) : [];
     retriedId = retries.length > 0 ? stack : '';
     return [{ action: 'update', kind: 'cluster', object }, ...retries];
   });

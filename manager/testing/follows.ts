@@ -35,6 +35,7 @@ const toCommit = (tag: string): GitCommit => ({
 /**
  * For tests: a leader that follows a repository in memory. A commit is the tag of the stack's one image, as in
  * `DeployWorld`. Besides, the build of "unbuildable" fails, "loses-data" needs consent, and "huge-repository" is refused.
+ * The build of "slow" takes half an hour, "warns" has a warning, and "TAG#2" is another commit with the files of "TAG".
  */
 export class FollowWorld implements FollowRunner {
   readonly world: DeployWorld;
@@ -56,8 +57,8 @@ export class FollowWorld implements FollowRunner {
     this.api = apiWith({ store: world.store, clock: world.clock, random: world.random, sshKeys: this });
   }
 
-  static async start(): Promise<FollowWorld> {
-    const follows = new FollowWorld(await DeployWorld.start());
+  static async start(world?: DeployWorld): Promise<FollowWorld> {
+    const follows = new FollowWorld(world ?? (await DeployWorld.start()));
     await follows.changeLeader();
     return follows;
   }
@@ -138,7 +139,7 @@ export class FollowWorld implements FollowRunner {
     const commit = toCommit(tag);
     const deploy: CommitCheckout['deploy'] = async ({ holder, consents, onBuild }, signal) => {
       onBuild();
-      await this.#build(`${stack} ${tag}`, signal);
+      await this.#build(`${stack} ${tag}`, tag === 'slow' ? 30 * 60_000 : BUILD_MS, signal);
       if (tag === 'unbuildable' || this.lostNodes.includes(this.buildNodes.at(-1) ?? ''))
         return { error: swarmError('BUILD_FAILED', { service: 'web', platform: 'linux' }), log: FAILED_BUILD_LOG };
       if (tag.startsWith('loses-data') && !consents.includes('EMPTY_DATA=shop_web'))
@@ -147,12 +148,12 @@ export class FollowWorld implements FollowRunner {
           missing_consents: ['EMPTY_DATA=shop_web'],
           log: '',
         };
-      const spec = createWebSpec(tag, stack);
+      const spec = createWebSpec(tag.replace(/#.*/, ''), stack);
       const follows = findLastRequestedRevision(world.store.view.stackRevisions.byStack(stack))?.request_id ?? '';
       const request = world.request([spec], { stack, follows, commit, rollback_on_failure: true });
       try {
         await this.api.deployStack(request, { caller: { kind: 'user', holder }, signal });
-        return { log: 'deployed' };
+        return { log: 'deployed', warnings: tag === 'warns' ? ['the key "build" has no effect'] : [] };
       } catch (error) {
         assert.ok(error instanceof SwarmError);
         return { error, log: '' };
@@ -161,10 +162,10 @@ export class FollowWorld implements FollowRunner {
     return Promise.resolve({ commit, usesBuildKit: false, deploy, remove: () => Promise.resolve() });
   }
 
-  async #build(name: string, signal: AbortSignal): Promise<void> {
+  async #build(name: string, ms: Millis, signal: AbortSignal): Promise<void> {
     const count = this.concurrentBuilds;
     this.builds.push(name);
     count.most = Math.max(count.most, ++count.now);
-    await sleep(this.world.clock, BUILD_MS, signal).finally(() => count.now--);
+    await sleep(this.world.clock, ms, signal).finally(() => count.now--);
   }
 }

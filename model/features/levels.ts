@@ -5,6 +5,8 @@
 
 /** From this level on, all managers ask questions, and a commit's attempt records the consents that it lacks. */
 export const QUESTIONS_LEVEL = 24;
+/** From this level on, a followed stack's record has the commit that waits, and what became of earlier ones. */
+export const COMMIT_VERDICTS_LEVEL = 24;
 /** From this level on, a node reports the anonymous volumes that tasks write to, and their slots keep them. */
 export const ANONYMOUS_VOLUMES_LEVEL = 24;
 /** From this level on, an app upgrade records which earlier images have run beside its own. */

@@ -23,4 +23,5 @@ export interface CommitDeployResult {
   error?: { code: string; message: string; retryable: boolean };
   /** Set if the error asks questions: the consents that answer them. */
   missing_consents?: string[];
+  warnings?: string[];
 }

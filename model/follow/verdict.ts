@@ -60,7 +60,7 @@ export const describeCommitVerdict = ({ commit, summary }: CommitVerdict): strin
 const WAIT_SUMMARIES: Readonly<Record<Exclude<CommitWaitReason, 'paused'>, string>> = {
   consent: 'waits for consent',
   fetch: 'waits until the branch can be fetched',
-  release: 'waits until the rollout of the commit before it has ended',
+  release: 'waits until the rollout before it has ended',
   builds: 'waits for the builds of other stacks',
   operation: "waits until the work on the stack's data has ended",
   host: 'has failed while a host of the stack was down, and waits for that host',
@@ -77,11 +77,12 @@ const toWait = (
 
 function judgeWaitingCommit(follow: StackFollow, { commit_id: id, since, hold }: WaitingCommit): CommitVerdict {
   const lastTry = follow.attempt?.commit.id === id ? follow.attempt : undefined;
+  const interrupted = lastTry?.state === 'cancelled' ? lastTry : undefined;
   const reason = follow.fetch_failure ? 'fetch' : hold;
   return {
     commit: lastTry?.commit ?? { id, author: '', subject: '', is_modified: false },
-    errorCode: lastTry?.error_code ?? '',
-    message: lastTry?.message ?? '',
+    errorCode: interrupted?.error_code ?? '',
+    message: interrupted?.message ?? '',
     ...{ revision: 0, since, warnings: [] },
     ...(reason === 'none' && !follow.pause
       ? { outcome: 'deploying', summary: 'is being fetched' }
@@ -97,9 +98,10 @@ function judgeAttempt(attempt: FollowAttempt, follow: StackFollow | undefined): 
 }
 
 function judgeState(
-  { state, revision, warnings, is_rolled_back }: FollowAttempt,
+  { state, revision, error_code, warnings, is_rolled_back }: FollowAttempt,
   follow: StackFollow | undefined,
 ): Pick<CommitVerdict, 'outcome' | 'waitsFor' | 'summary'> {
+  if (is_rolled_back) return { outcome: 'rolled_back', summary: 'was rolled back by hand' };
   switch (state) {
     case 'preparing':
       return { outcome: 'deploying', summary: 'is being built and planned' };
@@ -107,7 +109,6 @@ function judgeState(
       return { outcome: 'deploying', summary: `is being deployed as revision ${revision}` };
     case 'deployed':
     case 'unchanged': {
-      if (is_rolled_back) return { outcome: 'rolled_back', summary: 'was rolled back by hand' };
       const summary = state === 'deployed' ? `is deployed as revision ${revision}` : 'changes nothing';
       if (warnings.length === 0) return { outcome: 'live', summary };
       const count = warnings.length === 1 ? 'a warning' : `${warnings.length} warnings`;
@@ -122,9 +123,9 @@ function judgeState(
     case 'cancelled':
       if (!follow) return { outcome: 'superseded', summary: 'was superseded by a newer commit' };
       if (state === 'awaits_consent') return toWait(follow, 'consent');
-      return follow.tried_commit === ''
-        ? toWait(follow, 'backoff')
-        : { outcome: 'superseded', summary: 'was superseded by another change of the stack' };
+      return revision > 0 && error_code === ''
+        ? { outcome: 'superseded', summary: 'was superseded by another change of the stack' }
+        : toWait(follow, 'backoff');
     default:
       return assertNever(state);
   }

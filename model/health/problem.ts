@@ -148,6 +148,8 @@ export interface HealthFinding {
   mayBeCausedByChange?: boolean;
   /** No change of the subject can have caused this problem, so the alert mentions none. */
   isUnrelatedToChange?: boolean;
+  /** Makes this another problem than the rule's other findings about the subject, so that each gets its alert. */
+  occurrence?: string;
   /** The stop with which the problem began, if the rule can tell. */
   plannedStop?: PlannedStop;
   /** A sentence to add to the notification that the problem is resolved. */

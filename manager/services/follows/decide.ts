@@ -1,17 +1,21 @@
-/** The leader's decisions about a stack that follows a git branch. Pure. */
-import { formatRfc3339, parseTime, type Millis } from '../../../lib/clock.js';
+/**
+ * The leader's decisions about a stack that follows a git branch. Pure.
+ *
+ * The head of the branch is deployed, unless it has had its try. Whatever keeps it from that is in the record, where
+ * model/follow/verdict.ts finds it.
+ */
+import { formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { swarmError, type SwarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { keepLastBytes, truncateToBytes } from '../../../lib/truncate.js';
-import { QUESTIONS_LEVEL } from '../../../model/features/levels.js';
 import { isCheckRequested } from '../../../model/follow/state.js';
-import { findLastRequestedRevision, isRevisionInProgress } from '../../../model/revision/stack-history.js';
-import { isAwaitingPromotion } from '../../../model/service/canary.js';
+import { isRevisionInProgress, isSameStack } from '../../../model/revision/stack-history.js';
 import { makeFollowAttempt } from '../../../proto/follow-objects.js';
-import type { FollowAttempt, GitCommit, StackFollow } from '../../../proto/types.js';
-import type { StoreChange, StoreMoment } from '../../store/types.js';
+import type { FollowAttempt, GitCommit, StackFollow, WaitingCommit } from '../../../proto/types.js';
+import type { StoreChange, StoreMoment, StoreView } from '../../store/types.js';
 import { listStackServices } from '../deploys/stack.js';
-import { getRecoveryEpoch, updateFollow, withPause } from './record.js';
+import { findHold, isInterrupted, isPassingFailure } from './holds.js';
+import { getRecoveryEpoch, planFollowUpdate, withAttemptCancelled, withEarlierCommit, withPause } from './record.js';
 import type { CommitDeployOutcome } from './runner.js';
 
 const toMessage = (text: string): string => truncateToBytes(text, limits.follow_message_bytes_max);
@@ -22,69 +26,168 @@ function toLog(text: string): string {
   return keepLastBytes(lines.join('\n'), limits.follow_log_bytes_max);
 }
 
-/** Returns what is due for a stack for which this leader runs no poll and no deploy. */
-export function planUpkeep(moment: StoreMoment, follow: StackFollow): StoreChange[] {
+/** Each keeps its place, so that their number stays right. */
+const toWarnings = (texts: readonly string[]): string[] =>
+  texts
+    .slice(0, 20)
+    .map((text, _, kept) => truncateToBytes(text, Math.floor(limits.follow_message_bytes_max / kept.length)));
+
+/** What the leader knows about a stack besides its record. */
+export interface FollowSituation {
+  /** Set if a poll has just found the head. */
+  polledHead: string | undefined;
+  /** What the stack's run does, if it has one: it is `fetching` until it has stored its attempt. */
+  run: 'fetching' | 'attempting' | undefined;
+  hasRoomToBuild: boolean;
+}
+
+export interface FollowStep {
+  changes: StoreChange[];
+  /** The head, if its deploy is due. A run that has not ended must give way. */
+  dueHead?: string;
+  /** What the head waits for. Its end need not change the record. */
+  hold?: WaitingCommit['hold'];
+}
+
+export function planFollowStep(moment: StoreMoment, stored: StackFollow, situation: FollowSituation): FollowStep {
   const { view, now } = moment;
-  if (follow.pause?.cause === 'removal' && view.stackRevisions.byStack(follow.id).length === 0)
-    return [{ action: 'remove', kind: 'stack_follow', object: follow }];
-  if (!follow.pause && follow.epoch !== getRecoveryEpoch(view))
-    return [updateFollow(withPause(follow, { cause: 'recovery', author: '' }, now))];
+  const { polledHead, run } = situation;
+  if (stored.pause?.cause === 'removal' && view.stackRevisions.byStack(stored.id).length === 0)
+    return { changes: [{ action: 'remove', kind: 'stack_follow', object: stored }] };
+  const follow = withUpkeep(moment, stored, run === 'attempting');
+  const { pause, attempt, waiting, tried_commit: tried } = follow;
+  const head = polledHead ?? waiting?.commit_id ?? (tried === '' ? attempt?.commit.id : undefined);
+  const withPoll = polledHead === undefined ? (same: StackFollow) => same : withPollDone;
+  if (head === undefined || head === tried || (pause && head === attempt?.commit.id))
+    return { changes: planFollowUpdate(view, withPoll(withWaitingCommit(follow, undefined, now))) };
+
+  // A user's request and a failed fetch are answered by the next poll.
+  const isUndecided =
+    pause !== null || (polledHead === undefined && (isCheckRequested(follow) || follow.fetch_failure));
+  const hold = isUndecided || run === 'fetching' ? 'none' : chooseHold(moment, follow, head, situation);
+  const next = withWaitingCommit(withAttemptCancelled(follow, now), { commit_id: head, hold }, now);
+  if (pause || hold !== 'none') return { changes: planFollowUpdate(view, withPoll(next)), hold };
+  return { changes: planFollowUpdate(view, next), ...(!isUndecided && run !== 'fetching' && { dueHead: head }) };
+}
+
+function chooseHold(
+  moment: StoreMoment,
+  follow: StackFollow,
+  head: string,
+  { run, hasRoomToBuild }: FollowSituation,
+): WaitingCommit['hold'] {
+  const hold = findHold(moment, follow, head);
+  if (hold !== 'none') return hold;
+  // The client of a finished rollout is about to deliver its log.
+  const isFinishing =
+    run && follow.attempt?.revision && !moment.view.stackRevisions.byStack(follow.id).some(isRevisionInProgress);
+  if (isFinishing && !isCheckRequested(follow)) return 'release';
+  return hasRoomToBuild ? 'none' : 'builds';
+}
+
+/** The commit that has waited until now is superseded, unless it is the new one. */
+function withWaitingCommit(
+  follow: StackFollow,
+  next: Omit<WaitingCommit, 'since'> | undefined,
+  now: Millis,
+): StackFollow {
+  const { waiting, attempt } = follow;
+  if (waiting && waiting.commit_id === next?.commit_id) return { ...follow, waiting: { ...waiting, ...next } };
+  const time = formatRfc3339(now);
+  const changed = { ...follow, waiting: next ? { ...next, since: time } : null };
+  if (!waiting || waiting.commit_id === attempt?.commit.id) return changed;
+  const skipped = {
+    commit: { id: waiting.commit_id },
+    state: 'cancelled',
+    started_at: waiting.since,
+    ended_at: time,
+  } as const;
+  return withEarlierCommit(changed, makeFollowAttempt(skipped));
+}
+
+function withUpkeep(moment: StoreMoment, stored: StackFollow, hasRun: boolean): StackFollow {
+  const { view, now } = moment;
+  const isRecovered = !stored.pause && stored.epoch !== getRecoveryEpoch(view);
+  const follow = isRecovered ? withPause(stored, { cause: 'recovery', author: '' }, now) : stored;
   const { attempt } = follow;
-  if (attempt?.state === 'preparing') {
-    const error = swarmError('FOLLOW_INTERRUPTED', { why: 'the manager that ran it no longer leads' });
-    return [updateFollow(withOutcome(follow, attempt.id, { error, log: '' }, now))];
-  }
-  const settled = attempt?.state === 'deploying' ? settleByRevision(moment, follow.id, attempt) : undefined;
-  return settled ? [updateFollow({ ...follow, attempt: settled })] : [];
+  if (!attempt) return follow;
+  if (attempt.state === 'deploying') return withRevisionResult(moment, follow, attempt, hasRun);
+  if (attempt.state !== 'preparing') return withRollbackNoted(view, follow, attempt);
+  const error = swarmError('FOLLOW_INTERRUPTED', { why: 'the manager that ran it no longer leads' });
+  return hasRun ? follow : withOutcome(moment, follow, attempt.id, { error, log: '' });
 }
 
-/** The revision decides, and not its client, so that the result is the same after a change of leader. */
-function settleByRevision(
+/**
+ * The revision decides, and not its client, so that the result is the same after a change of leader. The client's log
+ * is awaited, except after a passing failure, whose cause may be gone by then.
+ */
+function withRevisionResult(
   { view, now }: StoreMoment,
-  stack: string,
+  follow: StackFollow,
   attempt: FollowAttempt,
-): FollowAttempt | undefined {
-  const revision = view.stackRevisions.byStack(stack).find(({ number }) => number === attempt.revision);
-  if (revision && isRevisionInProgress(revision)) return undefined;
+  hasRun: boolean,
+): StackFollow {
+  const revision = view.stackRevisions.byStack(follow.id).find(({ number }) => number === attempt.revision);
+  if (revision && isRevisionInProgress(revision)) return follow;
   const ended = { ...attempt, ended_at: revision?.ended_at ?? formatRfc3339(now) };
-  if (revision?.state === 'succeeded' || revision?.state === 'untried') return { ...ended, state: 'deployed' };
   const message = toMessage(revision?.message ?? '');
-  if (revision?.state === 'failed') return { ...ended, state: 'failed', error_code: 'DEPLOY_FAILED', message };
-  return { ...ended, state: 'cancelled', message };
+  const failure = { ...ended, error_code: 'DEPLOY_FAILED', message };
+  const hasFailed = revision?.state === 'failed';
+  // After a pause, a user has decided what runs.
+  if (
+    hasFailed &&
+    !follow.pause &&
+    isPassingFailure(view, follow, attempt, { code: 'DEPLOY_FAILED', retryable: false })
+  )
+    return {
+      ...{ ...follow, tried_commit: '', retry_after_revision: attempt.revision },
+      attempt: { ...failure, state: 'cancelled' },
+    };
+  if (hasRun) return follow;
+  if (hasFailed) return { ...follow, attempt: { ...failure, state: 'failed' } };
+  const isLive = revision?.state === 'succeeded' || revision?.state === 'untried';
+  return { ...follow, attempt: isLive ? { ...ended, state: 'deployed' } : { ...ended, state: 'cancelled', message } };
 }
 
-/**
- * Whether the next commit must wait for the last one's release, or for its rollback. Canaries that wait for a user
- * hold nothing up, and a user's request goes first.
- */
-export function isAwaitingRelease({ view, now }: StoreMoment, follow: StackFollow): boolean {
-  const { id, attempt } = follow;
-  const history = view.stackRevisions.byStack(id);
-  return (
-    attempt !== null &&
-    attempt.revision === findLastRequestedRevision(history)?.number &&
-    history.some(isRevisionInProgress) &&
-    !isCheckRequested(follow) &&
-    !listStackServices(view, id).some(isAwaitingPromotion) &&
-    now - parseTime(attempt.started_at) < limits.follow_deploy_ms
-  );
+/** A rollback or a restore by hand has undone the commit if the services are no longer what it has made them. */
+function withRollbackNoted(view: StoreView, follow: StackFollow, attempt: FollowAttempt): StackFollow {
+  const cause = follow.pause?.cause;
+  if (cause !== 'rollback' && cause !== 'restore') return follow;
+  const history = view.stackRevisions.byStack(follow.id);
+  const own =
+    attempt.state === 'unchanged'
+      ? history.findLast(({ created_at }) => created_at <= attempt.ended_at)
+      : history.find(({ number }) => number === attempt.revision);
+  if (!own || attempt.error_code !== '') return follow;
+  const current =
+    history.findLast(isRevisionInProgress)?.services ?? listStackServices(view, follow.id).map(({ spec }) => spec);
+  return { ...follow, attempt: { ...attempt, is_rolled_back: !isSameStack(own.services, current) } };
 }
 
-/**
- * Whether a poll or a deploy that began with the record `started` must end. A user's request does not end an attempt
- * that still builds, unless it has cancelled that.
- */
-export function isRunObsolete(follow: StackFollow | undefined, started: StackFollow, attemptId: string): boolean {
+export interface FollowRunPlan {
+  /** The record as it was when the run began. */
+  started: StackFollow;
+  head: string;
+  attemptId: string;
+}
+
+/** Whether a run must end. Before its attempt is stored, a user's request or a newer commit ends it too. */
+export function isRunObsolete(follow: StackFollow | undefined, { started, head, attemptId }: FollowRunPlan): boolean {
   if (!follow || follow.pause || follow.created_at !== started.created_at) return true;
-  const isPreparing = follow.attempt?.id === attemptId && follow.attempt.state === 'preparing';
-  return !isPreparing && follow.checks_requested > started.checks_requested;
+  const { attempt, waiting } = follow;
+  if (attempt?.id === attemptId) return attempt.state === 'cancelled' && attempt.revision === 0;
+  return follow.checks_requested > started.checks_requested || (waiting !== null && waiting.commit_id !== head);
 }
 
-export const withPollDone = (follow: StackFollow): StackFollow => ({
+const withPollDone = (follow: StackFollow): StackFollow => ({
   ...follow,
   fetch_failure: null,
   checks_done: follow.checks_requested,
 });
+
+/** For a fetch that has found the branch back at the commit which has had its try. */
+export const withoutNews = (follow: StackFollow, now: Millis): StackFollow =>
+  withPollDone(withWaitingCommit(follow, undefined, now));
 
 /** Keeps a stored failure that differs only in its numbers, such as a duration, so that an outage is written once. */
 export function withFetchFailure(follow: StackFollow, error: SwarmError, log: string, now: Millis): StackFollow {
@@ -98,10 +201,16 @@ export function withFetchFailure(follow: StackFollow, error: SwarmError, log: st
   };
 }
 
-export function withAttempt(follow: StackFollow, id: string, commit: GitCommit, now: Millis): StackFollow {
-  const { attempt: last, approval } = follow;
-  if (last?.id === id) return follow;
-  const wasInterrupted = last?.commit.id === commit.id && last.state === 'cancelled' && last.error_code !== '';
+export function withAttempt(stored: StackFollow, id: string, commit: GitCommit, now: Millis): StackFollow {
+  const { attempt: last, approval, waiting } = stored;
+  if (last?.id === id) return stored;
+  const isRepeat = last?.commit.id === commit.id;
+  const remembered = last && !isRepeat ? withEarlierCommit(stored, last) : stored;
+  const follow = withWaitingCommit(
+    waiting?.commit_id === commit.id ? { ...remembered, waiting: null } : remembered,
+    undefined,
+    now,
+  );
   return {
     ...withPollDone(follow),
     tried_commit: commit.id,
@@ -110,24 +219,22 @@ export function withAttempt(follow: StackFollow, id: string, commit: GitCommit, 
       id,
       commit,
       started_at: formatRfc3339(now),
-      interruptions: wasInterrupted ? last.interruptions + 1 : 0,
+      interruptions: isRepeat && isInterrupted(last) && !isCheckRequested(stored) ? last.interruptions + 1 : 0,
     }),
   };
 }
 
-/** Errors that say nothing about the commit: a variable has changed while it was planned. */
-const CONFLICT_CODES = ['DEPLOY_OVERTAKEN', 'OUT_OF_DATE'];
-
-/** While a manager cannot store the missing consents, an approval answers the question that the error's code names. */
-export const toStorableOutcome = (outcome: CommitDeployOutcome, level: number): CommitDeployOutcome =>
-  outcome.missing_consents && level < QUESTIONS_LEVEL ? { ...outcome, missing_consents: [] } : outcome;
-
 /** A consent is used up by the attempt that has stored a revision with it, or has failed with it. */
-export function withOutcome(follow: StackFollow, id: string, outcome: CommitDeployOutcome, now: Millis): StackFollow {
+export function withOutcome(
+  { view, now }: StoreMoment,
+  follow: StackFollow,
+  id: string,
+  outcome: CommitDeployOutcome,
+): StackFollow {
   if (follow.attempt?.id !== id) return follow;
-  const attempt = { ...follow.attempt, log: toLog(outcome.log) };
+  const attempt = { ...follow.attempt, log: toLog(outcome.log), warnings: toWarnings(outcome.warnings ?? []) };
   if (attempt.state !== 'preparing') return { ...follow, attempt };
-  const { error } = outcome;
+  const { error, missing_consents } = outcome;
   const end = (state: FollowAttempt['state']): FollowAttempt => ({
     ...attempt,
     state,
@@ -135,10 +242,8 @@ export function withOutcome(follow: StackFollow, id: string, outcome: CommitDepl
     error_code: error?.code ?? '',
     message: toMessage(error?.message ?? ''),
   });
-  const { missing_consents } = outcome;
   if (missing_consents) return { ...follow, attempt: { ...end('awaits_consent'), missing_consents } };
-  const isInterruption = error !== undefined && (error.retryable || CONFLICT_CODES.includes(error.code));
-  if (isInterruption && attempt.interruptions + 1 < limits.follow_interruptions_max)
+  if (error && isPassingFailure(view, follow, attempt, error))
     return { ...follow, tried_commit: '', attempt: end('cancelled') };
   return { ...follow, approval: null, attempt: end(error ? 'failed' : 'unchanged') };
 }

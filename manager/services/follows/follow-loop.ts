@@ -1,20 +1,22 @@
 /**
  * Has each new head of a followed branch deployed. Its `BranchPoller` finds the heads.
  *
- * - Owns: the attempts and the fetch failures in the records of followed stacks.
+ * - Owns: the attempts, the waiting commits and the fetch failures in the records of followed stacks.
  * - Watches: those records, and the revisions of their stacks.
  * - Never: changes a service. An ordinary client does that, through the API.
  */
+import type { Millis } from '../../../lib/clock.js';
 import { generateId } from '../../../lib/id.js';
-import { Mutex } from '../../../lib/mutex.js';
-import { isSameMessage } from '../../../proto/objects.js';
+import { limits } from '../../../lib/limits.js';
 import type { StackFollow } from '../../../proto/types.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
 import type { StoreEventHandlers } from '../../store/watches.js';
-import { isAwaitingRelease, planUpkeep, withPollDone } from './decide.js';
+import { planFollowStep, type FollowStep } from './decide.js';
 import { BranchPoller, isPollObsolete, type PolledHead } from './poller.js';
-import { updateFollow } from './record.js';
 import { FollowRun, type FollowRunOptions } from './run.js';
+
+/** A hold may end with a change of a node, a task or a volume, or with time. */
+const HOLD_RECHECK_MS: Millis = 1_000;
 
 /** An attempt that began after the poll may have fetched a newer commit than the poll has seen. */
 const isOutdated = (polled: PolledHead, follow: StackFollow): boolean =>
@@ -27,7 +29,10 @@ export class FollowLoop extends KeyedLoop<
   readonly #runs = new Map<string, FollowRun>();
   /** By stack, the result of the last poll, until it has been acted on. */
   readonly #heads = new Map<string, PolledHead>();
-  readonly #buildMutex = new Mutex();
+  /** By stack, when its fetch began, until its build has ended. On the monotonic clock. */
+  readonly #builds = new Map<string, Millis>();
+  /** The stacks that wait for room to build, in the order in which they get it. */
+  readonly #buildQueue = new Set<string>();
   readonly #poller = new BranchPoller({
     ...this.options,
     onHead: (polled) => {
@@ -43,6 +48,7 @@ export class FollowLoop extends KeyedLoop<
   override async stop(): Promise<void> {
     await Promise.all([this.#poller.stop(), super.stop()]);
     this.#heads.clear();
+    this.#buildQueue.clear();
   }
   protected enqueueAll(): void {
     for (const { id } of this.options.store.view.stackFollows.values()) this.enqueue(id);
@@ -57,42 +63,59 @@ export class FollowLoop extends KeyedLoop<
 
   protected async reconcile(stack: string): Promise<void> {
     const { store, clock } = this.options;
-    const run = this.#runs.get(stack);
-    if (run?.isObsolete) return void this.jobs.cancel(stack);
-    if (!run)
-      await store.update((view) => {
-        const stored = view.stackFollows.get(stack);
-        return stored ? planUpkeep({ view, now: clock.now() }, stored) : [];
-      });
-    const [follow, polled] = [store.view.stackFollows.get(stack), this.#heads.get(stack)];
-    if (!follow || follow.pause || !polled || isOutdated(polled, follow)) return void this.#heads.delete(stack);
-    if (polled.head === follow.tried_commit) return this.#storeNoNews(polled);
-    if (run || isAwaitingRelease({ view: store.view, now: clock.now() }, follow)) return;
-    this.#startRun(follow, polled.head);
-  }
-
-  async #storeNoNews(polled: PolledHead): Promise<void> {
-    const { id: stack } = polled.follow;
-    await this.options.store.update((view) => {
-      const stored = view.stackFollows.get(stack);
-      if (!stored || isOutdated(polled, stored)) return [];
-      const next = withPollDone(stored);
-      return isSameMessage(next, stored) ? [] : [updateFollow(next)];
+    const polled = this.#heads.get(stack);
+    const decided: { step?: FollowStep; follow?: StackFollow | undefined } = {};
+    await store.update((view) => {
+      const follow = (decided.follow = view.stackFollows.get(stack));
+      decided.step = follow
+        ? planFollowStep({ view, now: clock.now() }, follow, {
+            polledHead: polled && !isOutdated(polled, follow) ? polled.head : undefined,
+            run: this.#runs.get(stack)?.phase,
+            hasRoomToBuild: this.#hasRoomToBuild(stack),
+          })
+        : { changes: [] };
+      return decided.step.changes;
     });
     if (this.#heads.get(stack) === polled) this.#heads.delete(stack);
+    const { dueHead, hold = 'none' } = decided.step ?? {};
+    if (hold === 'builds') this.#buildQueue.add(stack);
+    else this.#buildQueue.delete(stack);
+    if (hold !== 'none') this.enqueueAfter(stack, HOLD_RECHECK_MS);
+    const run = this.#runs.get(stack);
+    if (run) {
+      if (run.isObsolete || dueHead !== undefined) void this.jobs.cancel(stack);
+    } else if (decided.follow && dueHead !== undefined) this.#startRun(decided.follow, dueHead);
   }
 
-  #startRun(follow: StackFollow, head: string): void {
+  /** A stack's own build does not count, since it gives way to the next. */
+  #hasRoomToBuild(stack: string): boolean {
+    const now = this.options.clock.monotonic();
+    const others = [...this.#builds].filter(([name]) => name !== stack);
+    const [next = stack] = this.#buildQueue;
+    return (
+      next === stack &&
+      others.length < limits.follow_builds_max &&
+      others.every(([, startedAt]) => now - startedAt >= limits.follow_build_turn_ms)
+    );
+  }
+
+  /** `started` is the record on which the decision was based, so that the run notices each request since then. */
+  #startRun(started: StackFollow, head: string): void {
     const { jobs, options } = this;
-    const { id: stack } = follow;
+    const { id: stack } = started;
     if (jobs.signal.aborted) return;
-    const run = new FollowRun({ ...options, jobs, buildMutex: this.#buildMutex }, follow, generateId(options.random));
+    const onBuilt = (): void => {
+      const [next] = this.#buildQueue;
+      if (this.#builds.delete(stack) && next !== undefined && !jobs.signal.aborted) this.enqueue(next);
+    };
+    const run = new FollowRun({ ...options, jobs, onBuilt }, { started, head, attemptId: generateId(options.random) });
     this.#runs.set(stack, run);
-    this.#heads.delete(stack);
+    this.#builds.set(stack, options.clock.monotonic());
     jobs.start(
       stack,
-      (signal) => run.run(head, signal),
+      (signal) => run.run(signal),
       () => {
+        onBuilt();
         this.#runs.delete(stack);
         if (!jobs.signal.aborted) this.enqueue(stack);
       },

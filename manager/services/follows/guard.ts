@@ -1,7 +1,7 @@
 /**
  * Keeps users and commits from undoing each other's work. All API calls write through this guard, so it covers the
  * command, the Docker API and the web UI:
- * - A user's change of a followed stack pauses the following, in the same transaction.
+ * - A user's change of a followed stack pauses the following, in the same transaction. A start ends the pause of its stop.
  * - The client that deploys a commit can write only while its attempt is wanted. The transaction that stores its
  *   revision also records that in the attempt, so no later leader deploys the commit again.
  */
@@ -11,10 +11,12 @@ import type { ClusterCall, ClusterMethod, MethodRequest } from '../../../model/c
 import { isAttemptInProgress } from '../../../model/follow/state.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { isSameMessage } from '../../../proto/objects.js';
-import type { FollowPause, ServiceSpec, StackRevision } from '../../../proto/types.js';
+import type { FollowPause, Service, ServiceSpec, StackRevision } from '../../../proto/types.js';
 import { fitTransaction } from '../../store/transaction.js';
 import type { Store, StoreChange, StoreView } from '../../store/types.js';
-import { updateFollow, withPause } from './record.js';
+import { listStackServices } from '../deploys/stack.js';
+import { checkReleaseIsNew } from './failed-releases.js';
+import { planFollowUpdate, withPause, withStoppedServices } from './record.js';
 
 interface GuardedWrite {
   method: ClusterMethod;
@@ -23,16 +25,32 @@ interface GuardedWrite {
 }
 
 /** What a user has done to a stack. */
-type Intervention = readonly [stack: string | undefined, cause: FollowPause['cause']];
+type Intervention = readonly [stack: string | undefined, action: FollowPause['cause'] | 'start'];
+
+type ChangedService = Pick<Service, 'id' | 'stopped'> & { isStop: boolean };
+
+const listChangedServices = (view: StoreView, changes: readonly StoreChange[]): ChangedService[] =>
+  changes
+    .flatMap(({ kind, object }) => (kind === 'service' ? object : []))
+    .map(({ id, stopped }) => ({ id, stopped, isStop: stopped && !view.services.get(id)?.stopped }));
 
 export function withFollowGuard(store: Store, clock: Clock, write: GuardedWrite): Store {
   const { caller, author = '' } = write.call;
   const followAttempt = caller.kind === 'user' ? caller.holder.followAttempt : undefined;
-  const planPauses = (view: StoreView, interventions: readonly Intervention[]): StoreChange[] =>
-    [...new Map(interventions)].flatMap(([stack = '', cause]) => {
+  const planPauses = (
+    view: StoreView,
+    interventions: readonly Intervention[],
+    changed: readonly ChangedService[],
+  ): StoreChange[] =>
+    [...new Map(interventions)].flatMap(([stack = '', action]) => {
       const follow = view.stackFollows.get(stack);
-      const isNews = follow && follow.pause?.cause !== cause;
-      return isNews ? updateFollow(withPause(follow, { cause, author }, clock.now())) : [];
+      if (!follow) return [];
+      const paused = action === 'start' ? follow : withPause(follow, { cause: action, author }, clock.now());
+      const stopped = listStackServices(view, stack)
+        .filter((service) => (changed.find(({ id }) => id === service.id) ?? service).stopped)
+        .map(({ id }) => id);
+      const newlyStopped = changed.filter(({ isStop }) => isStop).map(({ id }) => id);
+      return planFollowUpdate(view, withStoppedServices(paused, newlyStopped, stopped));
     });
   return {
     view: store.view,
@@ -40,17 +58,19 @@ export function withFollowGuard(store: Store, clock: Clock, write: GuardedWrite)
     update: async (decide, options) => {
       /** Those whose pauses did not fit into a full transaction. */
       let postponed: readonly Intervention[] = [];
+      let changed: readonly ChangedService[] = [];
       await store.update((view) => {
         const changes = decide(view);
         if (followAttempt) return [...changes, ...planAttemptProgress(view, followAttempt, changes)];
         if (view.stackFollows.size === 0) return changes;
         const interventions = listInterventions(view, write, changes);
-        const all = [...changes, ...planPauses(view, interventions)];
+        changed = listChangedServices(view, changes);
+        const all = [...changes, ...planPauses(view, interventions, changed)];
         const fits = all.length === changes.length || fitTransaction(all).length === all.length;
         postponed = fits ? [] : interventions;
         return fits ? all : changes;
       }, options);
-      if (postponed.length > 0) await store.update((view) => planPauses(view, postponed), options);
+      if (postponed.length > 0) await store.update((view) => planPauses(view, postponed, changed), options);
     },
   };
 }
@@ -60,7 +80,7 @@ const findRequestedRevision = (changes: readonly StoreChange[]): StackRevision |
     .flatMap(({ kind, action, object }) => (kind === 'stack_revision' && action === 'create' ? object : []))
     .find(({ request_id }) => request_id !== '');
 
-/** Throws FOLLOW_CANCELLED. */
+/** Throws FOLLOW_CANCELLED and FOLLOW_RELEASE_FAILED. */
 function planAttemptProgress(
   view: StoreView,
   { stack, attemptId }: { stack: string; attemptId: string },
@@ -72,9 +92,9 @@ function planAttemptProgress(
     throw swarmError('FOLLOW_CANCELLED', { stack });
   const revision = findRequestedRevision(changes);
   if (!revision) return [];
-  return [
-    updateFollow({ ...follow, approval: null, attempt: { ...attempt, state: 'deploying', revision: revision.number } }),
-  ];
+  checkReleaseIsNew(view, follow, revision);
+  const deploying = { ...attempt, state: 'deploying', revision: revision.number } as const;
+  return planFollowUpdate(view, { ...follow, approval: null, attempt: deploying });
 }
 
 /** A later entry for a stack replaces an earlier one. */
@@ -104,6 +124,7 @@ function listInterventions(
       const before = action === 'update' ? view.services.get(object.id) : undefined;
       const stack = (before ?? object).spec.labels[STACK_LABEL];
       if (before && object.stopped && !before.stopped) return [[stack, 'stop']];
+      if (method === 'setStopped') return [[stack, 'start']];
       if (before && isSameMessage(withoutRestarts(before.spec), withoutRestarts(object.spec))) return [];
       return [[stack, isRollback ? 'rollback' : 'edit']];
     })
@@ -124,7 +145,9 @@ export function warnAboutPause(
 ): { follow_warning?: string } {
   const stack = (specs[0] ?? view.services.byName(removed)?.spec)?.labels[STACK_LABEL] ?? '';
   const follow = view.stackFollows.get(stack);
-  if (!follow || follow.pause || (caller.kind === 'user' && caller.holder.followAttempt)) return {};
+  // The pause of a stop would end with the start, but no longer after this change.
+  const isPaused = follow?.pause && follow.pause.cause !== 'stop';
+  if (!follow || isPaused || (caller.kind === 'user' && caller.holder.followAttempt)) return {};
   return {
     follow_warning: `stack ${stack} follows branch ${follow.spec.branch}. A change by hand pauses that until "swarm stack follow ${stack} --resume"`,
   };

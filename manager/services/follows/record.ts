@@ -1,9 +1,27 @@
-/** The changes that users make to the record of a followed stack. Pure. */
+/** The changes that users and the leader make to the record of a followed stack. Pure. */
 import { formatRfc3339, type Millis } from '../../../lib/clock.js';
-import type { FollowPause, StackFollow } from '../../../proto/types.js';
+import { limits } from '../../../lib/limits.js';
+import { COMMIT_VERDICTS_LEVEL } from '../../../model/features/levels.js';
+import { isSameMessage } from '../../../proto/objects.js';
+import type { FollowAttempt, FollowPause, StackFollow } from '../../../proto/types.js';
+import { getClusterLevel } from '../../rules/objects/levels.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 
 export const updateFollow = (object: StackFollow): StoreChange => ({ action: 'update', kind: 'stack_follow', object });
+
+/** Returns the write of a new or changed record, without what a manager of 0.24.0 would drop. */
+export function planFollowUpdate(view: StoreView, follow: StackFollow): StoreChange[] {
+  const object = getClusterLevel(view) < COMMIT_VERDICTS_LEVEL ? withoutVerdictFields(follow) : follow;
+  const stored = view.stackFollows.get(follow.id);
+  if (!stored) return [{ action: 'create', kind: 'stack_follow', object }];
+  return isSameMessage(object, stored) ? [] : [updateFollow(object)];
+}
+
+const withoutVerdictFields = ({ attempt, pause, ...follow }: StackFollow): StackFollow => ({
+  ...{ ...follow, waiting: null, earlier: [], retry_after_revision: 0 },
+  attempt: attempt && { ...attempt, missing_consents: [], warnings: [], is_rolled_back: false },
+  pause: pause && { ...pause, stopped_services: [] },
+});
 
 export const getRecoveryEpoch = (view: StoreView): string => view.cluster()?.recovered_at ?? '';
 
@@ -13,8 +31,13 @@ export const withCheckRequest = (follow: StackFollow): StackFollow => ({
   checks_requested: follow.checks_requested + 1,
 });
 
-/** Has the leader poll at once, and deploy the head even if that commit has had its try. */
-export const withRetry = (follow: StackFollow): StackFollow => withCheckRequest({ ...follow, tried_commit: '' });
+/** Has the leader poll at once, and deploy the head even if that commit has had its try, or its release has failed. */
+export const withRetry = (view: StoreView, follow: StackFollow): StackFollow =>
+  withCheckRequest({
+    ...follow,
+    tried_commit: '',
+    retry_after_revision: view.stackRevisions.byStack(follow.id).at(-1)?.number ?? 0,
+  });
 
 /** Ends an attempt that has stored no revision yet. That does not count as the commit's try. */
 export function withAttemptCancelled(follow: StackFollow, now: Millis): StackFollow {
@@ -23,11 +46,43 @@ export function withAttemptCancelled(follow: StackFollow, now: Millis): StackFol
   return { ...follow, tried_commit: '', attempt: { ...attempt, state: 'cancelled', ended_at: formatRfc3339(now) } };
 }
 
-type PauseCause = Pick<FollowPause, 'cause' | 'author'>;
+/** Remembers what became of a commit from which the branch has moved on. */
+export function withEarlierCommit(follow: StackFollow, attempt: FollowAttempt): StackFollow {
+  const state = attempt.state === 'deploying' ? 'cancelled' : attempt.state;
+  const others = follow.earlier.filter(({ commit }) => commit.id !== attempt.commit.id);
+  const entry: FollowAttempt = { ...attempt, state, log: '', message: '', missing_consents: [] };
+  return { ...follow, earlier: [entry, ...others].slice(0, limits.follow_earlier_commits_max) };
+}
 
-/** After a change by hand, the stack no longer is what the last commit has made it, so a resume deploys that again. */
-export function withPause(follow: StackFollow, { cause, author }: PauseCause, now: Millis): StackFollow {
+/** A stop changes nothing that a commit would undo, so it replaces no other pause, and each other pause replaces it. */
+export function withPause(
+  follow: StackFollow,
+  { cause, author }: Pick<FollowPause, 'cause' | 'author'>,
+  now: Millis,
+): StackFollow {
+  const { pause: current, attempt } = follow;
+  const isChangeByHand = cause !== 'request' && cause !== 'stop';
+  if (current && (current.cause === cause || (!isChangeByHand && current.cause !== 'stop'))) return follow;
   const pause = { cause, author, at: formatRfc3339(now), stopped_services: [] };
   const paused = { ...withAttemptCancelled(follow, now), pause };
-  return cause === 'request' ? paused : { ...paused, tried_commit: '', approval: null };
+  // The stack no longer is what the last commit has made it, so a resume deploys that again, unless its release failed.
+  const hasReleaseFailed = attempt?.state === 'failed' && attempt.revision > 0;
+  return isChangeByHand && !hasReleaseFailed ? { ...paused, tried_commit: '', approval: null } : paused;
+}
+
+/**
+ * Keeps the pause of a stop until all services that were stopped during it run again. `newlyStopped` and `stopped` are
+ * ids of the stack's services, and the second has all that are stopped now.
+ */
+export function withStoppedServices(
+  follow: StackFollow,
+  newlyStopped: readonly string[],
+  stopped: readonly string[],
+): StackFollow {
+  const { pause } = follow;
+  if (pause?.cause !== 'stop') return follow;
+  // The pause of a manager of 0.24.0 names no services.
+  const awaited = pause.stopped_services.length + newlyStopped.length === 0 ? stopped : pause.stopped_services;
+  const stopped_services = [...new Set([...awaited, ...newlyStopped])].filter((id) => stopped.includes(id));
+  return { ...follow, pause: stopped_services.length === 0 ? null : { ...pause, stopped_services } };
 }

@@ -1,6 +1,6 @@
 /** Serves the users' requests about stacks that follow a git branch. The leader's loop does the polls and deploys. */
 import { assertNever, must } from '../../../lib/assert.js';
-import type { Clock } from '../../../lib/clock.js';
+import { parseTime, type Clock } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { compareNaturally } from '../../../lib/human.js';
 import { limits } from '../../../lib/limits.js';
@@ -23,11 +23,12 @@ import type { StackFollow } from '../../../proto/types.js';
 import { getClusterLevel } from '../../rules/objects/levels.js';
 import { redactStackFollow } from '../../rules/objects/redact.js';
 import { resolveNode } from '../../rules/objects/resolve.js';
+import { readStackVariables } from '../../rules/objects/variables.js';
 import { checkCount, checkKnownEnum, fieldError } from '../../rules/validate/errors.js';
 import type { Store, StoreMoment, StoreView } from '../../store/types.js';
 import {
   getRecoveryEpoch,
-  updateFollow,
+  planFollowUpdate,
   withAttemptCancelled,
   withCheckRequest,
   withPause,
@@ -70,14 +71,12 @@ export class FollowApi {
       const stored = view.stackFollows.get(id);
       const fallback = getClusterLevel(view) < ADAPTIVE_POLLS_LEVEL ? FORMER_DEFAULT_INTERVAL : 0;
       const settings = { ...resolved, spec: { ...resolved.spec, interval: resolved.spec.interval || fallback } };
-      if (stored) return withRetry({ ...withAttemptCancelled(stored, clock.now()), ...settings, approval: null });
+      if (stored) return withRetry(view, { ...withAttemptCancelled(stored, clock.now()), ...settings, approval: null });
       checkCount('followed stacks', [...view.stackFollows.values(), id], limits.followed_stacks_max);
-      return withRetry(makeStackFollow({ id, ...settings, epoch: getRecoveryEpoch(view) }));
+      return withRetry(view, makeStackFollow({ id, ...settings, epoch: getRecoveryEpoch(view) }));
     };
     if (request.dry_run) return redactStackFollow(build(store.view));
-    await store.update((view) => [
-      { action: view.stackFollows.get(id) ? 'update' : 'create', kind: 'stack_follow', object: build(view) },
-    ]);
+    await store.update((view) => planFollowUpdate(view, build(view)));
     return redactStackFollow(requireFollow(store.view, id));
   }
 
@@ -86,8 +85,7 @@ export class FollowApi {
     checkKnownEnum('action', request.action);
     await store.update((view) => {
       const stored = requireFollow(view, request.stack);
-      const next = applyAction({ view, now: clock.now() }, stored, request, author);
-      return next === stored ? [] : [updateFollow(next)];
+      return planFollowUpdate(view, applyAction({ view, now: clock.now() }, stored, request, author));
     });
     return redactStackFollow(requireFollow(store.view, request.stack));
   }
@@ -169,7 +167,6 @@ function validateCredentials({ token, host_key_fingerprint }: FollowStackRequest
   if (/[\s\p{Cc}]/u.test(token.trim())) throw fieldError('token', '(hidden)', 'one word');
 }
 
-/** Returns `follow` itself if the action changes nothing. */
 function applyAction(
   { view, now }: StoreMoment,
   follow: StackFollow,
@@ -179,25 +176,35 @@ function applyAction(
   if (follow.pause && (action === 'check' || action === 'approve')) throw swarmError('FOLLOW_PAUSED', { stack });
   switch (action) {
     case 'pause':
-      return follow.pause ? follow : withPause(follow, { cause: 'request', author }, now);
+      return withPause(follow, { cause: 'request', author }, now);
     case 'resume':
       return withCheckRequest({ ...follow, pause: null, epoch: getRecoveryEpoch(view) });
     case 'check':
-      return isAttemptInProgress(follow.attempt) ? withCheckRequest(follow) : withRetry(follow);
+      return isAttemptCurrent(view, follow)
+        ? withCheckRequest(follow)
+        : withRetry(view, withAttemptCancelled(follow, now));
     case 'approve':
-      return withApproval(follow, commit.trim().toLowerCase());
+      return withApproval(view, follow, commit.trim().toLowerCase());
     default:
       return assertNever(action);
   }
 }
 
+/** Whether an attempt is under way, and has the values of the variables that are stored now. */
+function isAttemptCurrent(view: StoreView, { id, attempt }: StackFollow): boolean {
+  if (!attempt || !isAttemptInProgress(attempt)) return false;
+  return readStackVariables(view, id)
+    .values.values()
+    .every(({ created_at }) => parseTime(created_at) <= parseTime(attempt.started_at));
+}
+
 /** The user names the commit, so that a push in the meantime does not get the consent. */
-function withApproval(follow: StackFollow, commit: string): StackFollow {
+function withApproval(view: StoreView, follow: StackFollow, commit: string): StackFollow {
   const { attempt, approval } = follow;
   if (attempt?.state !== 'awaits_consent' || commit.length < 7 || !attempt.commit.id.startsWith(commit))
     throw swarmError('FOLLOW_NO_QUESTION', { stack: follow.id, commit: commit.slice(0, 64) });
   const earlier = approval?.commit === attempt.commit.id ? approval.error_codes : [];
   const answers = attempt.missing_consents.length > 0 ? attempt.missing_consents : [attempt.error_code];
   const error_codes = [...new Set([...earlier, ...answers])];
-  return withRetry({ ...follow, approval: { commit: attempt.commit.id, error_codes } });
+  return withRetry(view, { ...follow, approval: { commit: attempt.commit.id, error_codes } });
 }

@@ -3,28 +3,24 @@ import type { Clock } from '../../../lib/clock.js';
 import { getErrorMessage, SwarmError, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import type { Log } from '../../../lib/log.js';
-import type { Mutex } from '../../../lib/mutex.js';
-import { raceWithAbort } from '../../../lib/timeout.js';
 import type { TaskContainerAccess } from '../../../model/cluster-api.js';
 import type { BuildCalls, BuildLimits } from '../../../model/follow/build-calls.js';
-import { isSameMessage } from '../../../proto/objects.js';
 import type { GitCommit, StackFollow } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import type { BackgroundJobs } from '../../loops/background-jobs.js';
 import { waitForStore } from '../../loops/wait-for-store.js';
 import { resolveNode } from '../../rules/objects/resolve.js';
-import { getClusterLevel } from '../../rules/objects/levels.js';
 import { createStackLogRedactor } from '../../rules/objects/variables.js';
-import type { Store } from '../../store/types.js';
+import type { Store, StoreMoment } from '../../store/types.js';
 import {
   isRunObsolete,
-  toStorableOutcome,
   withAttempt,
   withFetchFailure,
   withOutcome,
-  withPollDone,
+  withoutNews,
+  type FollowRunPlan,
 } from './decide.js';
-import { updateFollow } from './record.js';
+import { planFollowUpdate } from './record.js';
 import type { CommitCheckout, CommitDeployOutcome, FollowRunner } from './runner.js';
 
 /** The name under which histories and the timeline show the deploys of commits. */
@@ -40,8 +36,8 @@ export interface FollowRunOptions {
   /** The leader's own node. */
   nodeId: string;
   jobs: Pick<BackgroundJobs, 'retry' | 'runWithTimeout'>;
-  /** Held from the fetch until the revision is stored, so that the swarm builds one commit at a time. */
-  buildMutex: Mutex;
+  /** Called when another commit may be built, while this one may still roll out. */
+  onBuilt: () => void;
 }
 
 interface BuildNode {
@@ -54,64 +50,69 @@ interface BuildNode {
 const toSwarmError = (error: unknown): SwarmError =>
   error instanceof SwarmError ? error : swarmError('INTERNAL', { detail: getErrorMessage(error) });
 
+type RecordChange = (follow: StackFollow, moment: StoreMoment) => StackFollow;
+
 export class FollowRun {
   readonly #options: FollowRunOptions;
-  /** The record as it was when this run began. */
+  readonly #plan: FollowRunPlan;
   readonly #follow: StackFollow;
   readonly #attemptId: string;
 
-  constructor(options: FollowRunOptions, follow: StackFollow, attemptId: string) {
+  constructor(options: FollowRunOptions, plan: FollowRunPlan) {
     this.#options = options;
-    this.#follow = follow;
-    this.#attemptId = attemptId;
+    this.#plan = plan;
+    this.#follow = plan.started;
+    this.#attemptId = plan.attemptId;
   }
 
   get isObsolete(): boolean {
-    return isRunObsolete(this.#stored, this.#follow, this.#attemptId);
+    return isRunObsolete(this.#stored, this.#plan);
+  }
+  get phase(): 'fetching' | 'attempting' {
+    return this.#stored?.attempt?.id === this.#attemptId ? 'attempting' : 'fetching';
   }
 
   /** Stores each failure. Rejects only with the reason of `signal`. */
-  async run(head: string, signal: AbortSignal): Promise<void> {
-    const { clock } = this.#options;
-    const release = await acquire(this.#options.buildMutex, signal);
-    let checkout: CommitCheckout | undefined;
+  async run(signal: AbortSignal): Promise<void> {
+    const checkout = await this.#checkOut(this.#plan.head, signal);
+    if (!checkout) return;
     try {
-      checkout = await this.#checkOut(head, signal);
-      if (checkout?.commit.id === this.#follow.tried_commit) return await this.#writeUnlessObsolete(withPollDone);
-      if (!checkout || !(await this.#begin(checkout.commit))) return;
-      const outcome = await this.#deploy(checkout, release, signal).catch((error: unknown) => {
+      if (checkout.commit.id === this.#stored?.tried_commit)
+        return await this.#writeUnlessObsolete((follow, { now }) => withoutNews(follow, now));
+      if (!(await this.#begin(checkout.commit))) return;
+      const outcome = await this.#deploy(checkout, signal).catch((error: unknown) => {
         signal.throwIfAborted();
         return { error: toSwarmError(error), log: '' };
       });
-      const level = getClusterLevel(this.#options.store.view);
-      await this.#write((follow) =>
-        withOutcome(follow, this.#attemptId, toStorableOutcome(this.#redact(outcome), level), clock.now()),
-      );
+      await this.#storeOutcome(this.#redact(outcome));
     } finally {
-      await checkout?.remove();
-      release();
+      await checkout.remove();
     }
   }
 
+  #storeOutcome(outcome: CommitDeployOutcome): Promise<void> {
+    return this.#write((follow, moment) => withOutcome(moment, follow, this.#attemptId, outcome));
+  }
+
   /** Every role reads the outcome. A build gets no sealed variable, but the files of a commit may have the same value. */
-  #redact({ log, error, ...outcome }: CommitDeployOutcome): CommitDeployOutcome {
+  #redact({ log, error, warnings = [], ...outcome }: CommitDeployOutcome): CommitDeployOutcome {
     const redact = createStackLogRedactor(this.#options.store.view, this.#follow.id);
     return {
       ...outcome,
       log: redact(log),
+      warnings: warnings.map((warning) => redact(warning)),
       ...(error && { error: { code: error.code, retryable: error.retryable, message: redact(error.message) } }),
     };
   }
 
   async #checkOut(head: string, signal: AbortSignal): Promise<CommitCheckout | undefined> {
-    const { runner, clock } = this.#options;
     try {
-      return await runner.checkOut(this.#follow, head, signal);
+      return await this.#options.runner.checkOut(this.#follow, head, signal);
     } catch (cause) {
       const error = toSwarmError(cause);
       if (error.code !== 'GIT_COMMIT_REFUSED') return this.#failFetch(cause, signal);
       if (await this.#begin({ id: head, author: '', subject: '', is_modified: false }))
-        await this.#write((follow) => withOutcome(follow, this.#attemptId, { error, log: '' }, clock.now()));
+        await this.#storeOutcome({ error, log: '' });
       return undefined;
     }
   }
@@ -120,20 +121,17 @@ export class FollowRun {
     signal.throwIfAborted();
     const error = toSwarmError(cause);
     const log = error.cause === undefined ? '' : getErrorMessage(error.cause);
-    await this.#writeUnlessObsolete((follow) => withFetchFailure(follow, error, log, this.#options.clock.now()));
+    await this.#writeUnlessObsolete((follow, { now }) => withFetchFailure(follow, error, log, now));
   }
 
   /** Stores the attempt, and returns whether it may go on. */
   async #begin(commit: GitCommit): Promise<boolean> {
-    await this.#writeUnlessObsolete((follow) =>
-      withAttempt(follow, this.#attemptId, commit, this.#options.clock.now()),
-    );
+    await this.#writeUnlessObsolete((follow, { now }) => withAttempt(follow, this.#attemptId, commit, now));
     return this.#isPreparing;
   }
 
-  /** Calls `onBuilt` when the next commit may be built, while this one may still roll out. */
-  async #deploy(checkout: CommitCheckout, onBuilt: () => void, signal: AbortSignal): Promise<CommitDeployOutcome> {
-    const { store, clock, dial, nodeId } = this.#options;
+  async #deploy(checkout: CommitCheckout, signal: AbortSignal): Promise<CommitDeployOutcome> {
+    const { store, clock, dial, nodeId, onBuilt } = this.#options;
     const { id: stack, spec } = this.#follow;
     const { usesBuildKit } = checkout;
     const node = await this.#chooseBuildNode(usesBuildKit, signal).catch((error: unknown) => {
@@ -154,7 +152,7 @@ export class FollowRun {
     const ended = new AbortController();
     const deployed = checkout.deploy(request, signal).finally(() => ended.abort());
     const built = Promise.allSettled([waitForStore({ store, clock, signal: ended.signal }, () => !this.#isPreparing)])
-      .then(() => this.#endBuild(node, { usesBuildKit, hasBuilt }))
+      .then(() => this.#endBuild(node, { stack, usesBuildKit, hasBuilt }))
       .finally(onBuilt);
     await Promise.allSettled([deployed, built]);
     const [outcome, endError] = [await deployed, await built];
@@ -173,7 +171,7 @@ export class FollowRun {
     const { store, callNode, nodeId } = this.#options;
     const { build_node: ref } = this.#follow.spec;
     const begin = async (id: string, notes: string[]): Promise<BuildNode> => {
-      const buildLimits = await callNode(id, 'build-begin', { usesBuildKit }, { signal });
+      const buildLimits = await callNode(id, 'build-begin', { stack: this.#follow.id, usesBuildKit }, { signal });
       return { id, limits: buildLimits, notes };
     };
     if (ref === '') return begin(nodeId, []);
@@ -205,33 +203,16 @@ export class FollowRun {
     return attempt?.id === this.#attemptId && attempt.state === 'preparing';
   }
 
-  #writeUnlessObsolete(change: (follow: StackFollow) => StackFollow): Promise<void> {
-    return this.#write((follow) => (isRunObsolete(follow, this.#follow, this.#attemptId) ? follow : change(follow)));
+  #writeUnlessObsolete(change: RecordChange): Promise<void> {
+    return this.#write((follow, moment) => (isRunObsolete(follow, this.#plan) ? follow : change(follow, moment)));
   }
-  #write(change: (follow: StackFollow) => StackFollow): Promise<void> {
-    const { store, jobs } = this.#options;
+  #write(change: RecordChange): Promise<void> {
+    const { store, clock, jobs } = this.#options;
     return jobs.retry(() =>
       store.update((view) => {
         const stored = view.stackFollows.get(this.#follow.id);
-        const next = stored && change(stored);
-        return next && !isSameMessage(next, stored) ? [updateFollow(next)] : [];
+        return stored ? planFollowUpdate(view, change(stored, { view, now: clock.now() })) : [];
       }),
     );
   }
-}
-
-/** Waits for the mutex, and returns the function that releases it. */
-async function acquire(mutex: Mutex, signal: AbortSignal): Promise<() => void> {
-  const { promise: released, resolve: release } = Promise.withResolvers<void>();
-  const acquired = new Promise<void>((resolve) => {
-    void mutex.run(() => {
-      resolve();
-      return released;
-    });
-  });
-  await raceWithAbort(acquired, signal).catch((error: unknown) => {
-    release();
-    throw error;
-  });
-  return release;
 }

@@ -88,10 +88,10 @@ export class SimulatedRepository implements GitRepository {
         onOutput: (text) => void (isKilled() || chunks.push({ at: clock.now(), text })),
       });
       const { answer, output: log, json } = await raceWithAbort(running, call.signal);
-      const { error, missing_consents } = JSON.parse(json) as CommitDeployResult;
+      const { error, missing_consents, warnings = [] } = JSON.parse(json) as CommitDeployResult;
       if (!isKilled())
         Object.assign(deploy, { outcome: OUTCOMES[answer], missingFlags: listFlags(missing_consents ?? []) });
-      return { ...(error && { error }), ...(missing_consents && { missing_consents }), log };
+      return { ...(error && { error }), ...(missing_consents && { missing_consents }), warnings, log };
     } finally {
       release();
       deploy.end ??= clock.now();

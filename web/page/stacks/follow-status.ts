@@ -10,6 +10,7 @@ export const FOLLOW_STATUSES: Readonly<Record<StackFollowSummary['state'], Displ
   deployed: { tone: 'good', word: 'Following' },
   unchanged: { tone: 'good', word: 'Following' },
   cancelled: { tone: 'idle', word: 'Cancelled' },
+  waiting: { tone: 'busy', word: 'Commit waits' },
   paused: { tone: 'warn', word: 'Paused' },
   unreachable: { tone: 'warn', word: 'Cannot fetch' },
   failed: { tone: 'warn', word: 'Commit failed' },
@@ -17,7 +18,12 @@ export const FOLLOW_STATUSES: Readonly<Record<StackFollowSummary['state'], Displ
 };
 
 /** The health rules whose problems the card of a followed stack shows, with buttons in place of commands. */
-export const FOLLOW_RULES: readonly string[] = ['commit_failed', 'commit_awaits_consent', 'branch_unreachable'];
+export const FOLLOW_RULES: readonly string[] = [
+  'commit_failed',
+  'commit_awaits_consent',
+  'commit_waits',
+  'branch_unreachable',
+];
 
 const NO_SETTINGS = { url: '', branch: '', folder: '', composeFiles: '', buildNode: '', webUrl: '', isAdmin: false };
 
