@@ -10,6 +10,7 @@ import type { Random } from '../lib/random.js';
 import type { LocalNodeClient } from '../proto/gen/swarm/v1/LocalNode.js';
 import type * as Clients from './cluster-client.js';
 import type { HostCheckFinding } from '../host/check-types.js';
+import type { PauseWatchingClient } from './follow-pauses.js';
 import type { CallTimeouts } from './connect.js';
 import { Endpoint } from './endpoint/endpoint.js';
 import {
@@ -123,7 +124,7 @@ export class App {
   #target: ConnectionTarget | undefined;
   #endpoint: Endpoint | undefined;
   #clients: typeof Clients | undefined;
-  #cluster: Clients.ClusterClient | undefined;
+  #cluster: PauseWatchingClient | undefined;
   #local: LocalNodeClient | undefined;
 
   constructor(io: Io) {
@@ -197,7 +198,12 @@ export class App {
   action<Options>(handler: CommandHandler<Options>): (...args: unknown[]) => Promise<void> {
     return this.direct<Options>(async (...call) => {
       this.#clients = await import('./cluster-client.js');
-      return handler(...call);
+      try {
+        return await handler(...call);
+      } finally {
+        const warnings = (await this.#cluster?.listPauseWarnings()) ?? [];
+        if (warnings.length > 0) this.warn(warnings);
+      }
     });
   }
   /**

@@ -19,6 +19,7 @@ import { makeAlertChannel, makeSilence } from '../proto/alert-objects.js';
 import type { ControlCalls } from '../proto/gen/calls.js';
 import type { ControlClient } from '../proto/gen/swarm/v1/Control.js';
 import { getMessageFields } from '../proto/messages.js';
+import { makeStackFollow } from '../proto/follow-objects.js';
 import { makeDnsZone } from '../proto/dns-objects.js';
 import {
   makeBackupTarget,
@@ -36,6 +37,7 @@ import type { ListMethod } from '../proto/rpc/lists.js';
 import type { DeployContext } from '../client/context.js';
 import { callAfterScheduledBackup } from './backup-wait.js';
 import { callUnary, type UnaryCallOptions } from './call.js';
+import { withPauseWatch, type PauseWatchingClient } from './follow-pauses.js';
 import { toStreamError } from './clients.js';
 
 // Re-exported so that `App` loads all clients with one dynamic import: each import is another bundle file to read at
@@ -158,6 +160,7 @@ const DEFAULT_FILLERS: Partial<Record<string, (message: object) => object>> = {
   Secret: makeSecret,
   ServiceRevision: makeServiceRevision,
   Silence: makeSilence,
+  StackFollow: makeStackFollow,
   StackRevision: makeStackRevision,
   Volume: makeVolume,
 };
@@ -202,8 +205,8 @@ export function createClusterClient(control: ControlClient, send = callUnary): C
 }
 
 /** Only a command waits for scheduled backups. In the web UI, nobody could see or interrupt that wait. */
-export const createCommandClient = (control: ControlClient): ClusterClient =>
-  createClusterClient(control, callAfterScheduledBackup);
+export const createCommandClient = (control: ControlClient): PauseWatchingClient =>
+  withPauseWatch(createClusterClient(control, callAfterScheduledBackup));
 
 /** Fills in the default values of the stored objects in a response: either the response itself, or its fields. */
 function fillDefaults(type: string, response: object): object {

@@ -4,6 +4,8 @@ import { forecastServiceChange } from '../../model/disruption/forecasts.js';
 import { describeDowntimes } from '../../model/disruption/format.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeServiceSpec, isSameMessage } from '../../proto/objects.js';
+import { watchForPauses } from '../../model/follow/pause.js';
+import { STACK_LABEL } from '../../model/labels.js';
 import { collectWarnings } from '../../model/warnings/rules.js';
 import { withAllRoutes } from '../../model/route/service-routes.js';
 import { createWithDefaultName } from '../../model/service/default-name.js';
@@ -32,12 +34,17 @@ export const inspectService: RouteHandler = async ({ reads, params, query, call,
 export const createService: RouteHandler = async (exchange) => {
   const spec = withRegistryAuth(exchange, parseServiceSpec(await readBody(exchange)));
   const [cluster, call] = [exchange.cluster(), exchange.call];
+  const listNewPauses = watchStackForPause(exchange, spec.labels?.[STACK_LABEL]);
   const {
     id: ID,
     spec: stored,
     stopped,
   } = await (spec.name ? cluster.createService({ spec }, call) : createWithDefaultName({ cluster, call }, spec));
-  const Warnings = [...listStopWarnings(stored, stopped), ...(await listSpecWarnings(exchange, stored, null))];
+  const Warnings = [
+    ...listStopWarnings(stored, stopped),
+    ...(await listSpecWarnings(exchange, stored, null)),
+    ...(await listNewPauses()),
+  ];
   return { status: 201, body: { ID, ...(Warnings.length > 0 && { Warnings }) } };
 };
 
@@ -67,6 +74,7 @@ export const updateService: RouteHandler = async (exchange) => {
   const requested = withStoredExtensions(withNewerFields(parsed, stored, exchange.api), stored);
   const desired = makeServiceSpec(withRegistryAuth(exchange, requested));
   const resultingSpec = rollback === 'previous' ? (previous_spec ?? stored) : withAllRoutes(desired);
+  const listNewPauses = watchStackForPause(exchange, stored.labels[STACK_LABEL]);
   const changeWarnings = await listSpecWarnings(exchange, resultingSpec, stored, rollback === 'previous');
   const { spec, stopped } = await cluster().updateService(
     {
@@ -79,7 +87,12 @@ export const updateService: RouteHandler = async (exchange) => {
     },
     call,
   );
-  const warnings = [...listStopWarnings(spec, stopped), ...listScaleWarnings(desired, spec), ...changeWarnings];
+  const warnings = [
+    ...listStopWarnings(spec, stopped),
+    ...listScaleWarnings(desired, spec),
+    ...changeWarnings,
+    ...(await listNewPauses()),
+  ];
   return createOkResponse({ Warnings: warnings.length > 0 ? warnings : null });
 };
 
@@ -87,6 +100,10 @@ export const removeService: RouteHandler = async ({ cluster, params, call }) => 
   await cluster().removeService({ ref: params.id ?? '' }, call);
   return createOkResponse();
 };
+
+/** Only the answers to a creation and an update have room for a warning. */
+const watchStackForPause = ({ cluster, call }: ApiExchange, stack: string | undefined): (() => Promise<string[]>) =>
+  watchForPauses(async () => (stack ? (await cluster().listStackFollows({ stack }, call)).follows : []));
 
 /**
  * Warns if a user has stopped the service, so that it runs no tasks. Docker's clients do not know that state, and would

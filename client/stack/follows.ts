@@ -1,8 +1,10 @@
-/** Reads which git branches stacks follow. */
-import type { ClusterAccess } from '../../model/cluster-access.js';
+/** Reads which git branches stacks follow, and what a user's change means for that. */
 import { SwarmError } from '../../lib/errors.js';
+import type { ClusterAccess } from '../../model/cluster-access.js';
+import { judgeHeadCommit } from '../../model/follow/verdict.js';
 import type { ReadFollowLogRequest } from '../../proto/gen/swarm/v1/ReadFollowLogRequest.js';
 import type { ReadFollowLogResponse } from '../../proto/gen/swarm/v1/ReadFollowLogResponse.js';
+import type { VariableList } from '../../proto/gen/swarm/v1/VariableList.js';
 import type { StackFollow } from '../../proto/types.js';
 
 /** Without `stack`, returns those of all stacks. */
@@ -26,3 +28,34 @@ export function fetchLiveLog(
     return { lines: [], next: request.from };
   });
 }
+
+/**
+ * Keys such as `image` and `x-route` get a plain variable only from a deploy of the files. So after a change of one,
+ * this has a followed stack's branch deployed, or else somebody's next push would apply it. Returns the record, with a
+ * pending check if it has asked for one. Returns undefined if the change needs no deploy from a branch.
+ */
+export async function deployPlainVariables(
+  access: ClusterAccess<'listStackFollows' | 'controlStackFollow'>,
+  stack: string,
+  { before, stored }: { before: VariableList; stored: VariableList },
+): Promise<{ follow: StackFollow; isRequested: boolean } | undefined> {
+  if (formatPlainValues(before) === formatPlainValues(stored)) return undefined;
+  const [follow] = await fetchStackFollows(access, stack);
+  if (!follow) return undefined;
+  if (follow.pause || hasReleaseFailed(follow)) return { follow, isRequested: false };
+  const request = { stack, action: 'check', commit: '' } as const;
+  return { follow: await access.cluster.controlStackFollow(request, access.call), isRequested: true };
+}
+
+const formatPlainValues = ({ variables }: VariableList): string =>
+  JSON.stringify(variables.flatMap(({ name, value, is_plain }) => (is_plain ? `${name}=${value}` : [])).sort());
+
+/** Who sets a variable has not asked for another try of a release that has failed. */
+function hasReleaseFailed(follow: StackFollow): boolean {
+  const verdict = judgeHeadCommit(follow);
+  return verdict?.outcome === 'failed' && (verdict.revision > 0 || verdict.errorCode === 'FOLLOW_RELEASE_FAILED');
+}
+
+/** For a change of plain variables whose deploy `deployPlainVariables` has not requested. */
+export const describeUndeployedVariables = ({ id, pause }: StackFollow): string =>
+  `keys such as "image" and "x-route" get the change only with the next commit that is deployed, since ${pause ? 'deploys are paused' : 'the last one has failed'}. To deploy it now: swarm stack follow ${id} ${pause ? '--resume' : '--now'}`;

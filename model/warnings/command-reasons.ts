@@ -51,8 +51,10 @@ export const COMMAND_WARNING_REASONS = {
       "A node had another build of the same files under an image's name. Its running tasks keep that build.",
     requests_failed: 'Requests have failed during a change that is over. Their clients got an error.',
     following_stays_paused: 'New settings do not end a pause, so that they undo no rollback. `status` shows the pause.',
-    scaling_pauses_following:
-      'Scaling by hand pauses the following of a branch. That keeps the change, and `status` shows it.',
+    command_paused_following:
+      'A command has paused the following of a branch. That keeps its change, and a commit that waits raises an alert.',
+    variable_awaits_commit:
+      'A followed stack cannot be deployed now, which `status` shows. Its services keep their values until then.',
     release_faulty:
       'A release that has started crashes or answers with errors. `status` and an alert have it as a problem.',
     patch_incomplete: 'A patch cannot carry a part of an edit. The edit stays stored.',

@@ -1,12 +1,10 @@
 /** `swarm service scale`: sets the number of replicas of one or more services, and waits until they have converged. */
 import { Option } from 'commander';
 import { hasCode, swarmError } from '../../../lib/errors.js';
-import { STACK_LABEL } from '../../../model/labels.js';
 import { listAskedQuestions } from '../../../model/questions/question.js';
 import type { ConsentOptions } from '../../../model/questions/consent.js';
 import { buildScaledSpec } from '../../../model/service/scaling.js';
 import { updateServiceWithRetry } from '../../../client/change-service.js';
-import { fetchStackFollows } from '../../../client/stack/follows.js';
 import { sortDependentsFirst } from '../../../model/stack/dependency-order.js';
 import type { App } from '../../app.js';
 import { createClusterContext } from '../../cluster-client.js';
@@ -15,7 +13,6 @@ import { splitPair } from '../../flags/pairs.js';
 import { waitForConvergence, type WaitFlags } from '../await-services.js';
 import { addConsentOptions, runWithConsentPrompts } from '../consent.js';
 import { runForEach, type AddCommand } from '../shared.js';
-import { createWarning } from '../../../model/warnings/warning.js';
 
 export const addCommand: AddCommand = (command, app) => {
   command.argument('<service=replicas...>').addHelpText('after', '\nExample:\n  swarm service scale web=5 worker=2');
@@ -97,14 +94,5 @@ async function scaleService(
   await runWithConsentPrompts(app, options, (consent) =>
     updateServiceWithRetry(createClusterContext(app), service, spec, consent),
   );
-  await warnIfFollowPaused(app, spec.labels[STACK_LABEL]);
   return { id: service.id, name: service.spec.name };
-}
-
-/** Scaling has no plan, which tells of the pause before other changes. */
-async function warnIfFollowPaused(app: App, stack: string | undefined): Promise<void> {
-  if (!stack) return;
-  const [follow] = await fetchStackFollows(createClusterContext(app), stack);
-  if (follow?.pause)
-    app.warn([createWarning('scaling_pauses_following', swarmError('FOLLOW_PAUSED', { stack }).message)]);
 }

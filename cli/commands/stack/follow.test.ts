@@ -60,12 +60,47 @@ test('a deploy by hand says that it pauses the following', async (t) => {
   assert.match((await run('swarm stack follow shop')).out, /paused after an edit by ana[^]*--resume/);
 });
 
-test('scaling says that it has paused the following', async (t) => {
+test('each command that pauses the following says so, once', async (t) => {
   const { run, deploy } = await liveSwarm(t);
-  await deploy('services: {web: {image: web}}');
-  assert.doesNotMatch((await run('swarm service scale -d shop_web=2')).err, /following/);
+  await deploy('services: {web: {image: web}, cache: {image: cache}}');
+  assert.doesNotMatch((await run('swarm service scale -d shop_web=2')).err, /follow/);
   await run(`swarm stack follow shop ${URL} --detach`);
-  assert.match((await run('swarm service scale -d shop_web=3')).err, /following is paused for stack shop.*--resume/);
+  for (const words of [
+    'service scale -d shop_web=3',
+    'service update -d --env-add A=1 shop_web',
+    'service rollback -d shop_web',
+    'service stop -d shop_web',
+    'service rm shop_cache',
+    'stack stop -d shop',
+    'stack rm -d shop',
+  ]) {
+    await run('swarm stack start -d shop');
+    await run('swarm stack follow shop --resume --detach');
+    const { code, err } = await run(`swarm ${words}`);
+    assert.equal(code, 0, err);
+    assert.equal(err.match(/deploys no commits of branch main, until .*stack follow shop --resume/g)?.length, 1, words);
+  }
+});
+
+test('a change of a plain variable has the branch deployed, or says why not', async (t) => {
+  const { run, deploy, world } = await liveSwarm(t);
+  await run('swarm stack env set --plain shop TAG=1');
+  await deploy('services: {web: {image: "web:$TAG"}}');
+  await run(`swarm stack follow shop ${URL} --detach`);
+  const countChecks = (): number => world.store.view.stackFollows.get('shop')?.checks_requested ?? 0;
+  for (const [words, checks] of Object.entries({
+    'TAG=2': 1,
+    'TAG=2 --plain': 0,
+    'TAG=3 --dry-run': 0,
+    'TAG=3 --stage': 0,
+    'PASSWORD=secret': 0,
+  })) {
+    const before = countChecks();
+    const { code, err } = await run(`swarm stack env set -d shop ${words}`);
+    assert.deepEqual([code, countChecks() - before], [0, checks], `${words}: ${err}`);
+  }
+  await run('swarm stack follow shop --pause');
+  assert.match((await run('swarm stack env set shop TAG=4')).err, /deploys are paused.*follow shop --resume/);
 });
 
 test('a change of a variable neither pauses the following nor says so', async (t) => {

@@ -1,5 +1,8 @@
 import * as v from 'valibot';
+import { fetchStackFollows } from '../../../client/stack/follows.js';
 import { swarmError } from '../../../lib/errors.js';
+import { capitalize } from '../../../lib/human.js';
+import { watchForPauses } from '../../../model/follow/pause.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { canRunAction } from '../../protocol/roles.js';
 import type { WebUiAction, ActionCalls, ActionResult } from '../../protocol/actions.js';
@@ -67,7 +70,11 @@ async function prepareAction(action: WebUiAction, context: WebUiCallContext): Pr
 async function runAction(action: WebUiAction, planStateHash: string, context: WebUiCallContext): Promise<ActionResult> {
   const prepared = await prepareAction(action, withoutCancellation(context));
   checkBasis(prepared.plan, planStateHash);
-  return prepared.run();
+  const listNewPauses = watchForPauses(() => fetchStackFollows(context));
+  const result = await prepared.run();
+  // Those actions say themselves what becomes of the following.
+  const pauses = action.kind in followActions ? [] : await listNewPauses();
+  return { ...result, text: [result.text, ...pauses.map(capitalize)].join('. ') };
 }
 
 export const actionCallHandlers: CallHandlerMap<ActionCalls> = {

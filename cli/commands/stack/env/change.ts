@@ -8,10 +8,18 @@ import { formatShortList } from '../../../../lib/short-list.js';
 import { STACK_LABEL } from '../../../../model/labels.js';
 import { commitVariables, previewVariables, type VariablesRequest } from '../../../../client/stack/change-variables.js';
 import { checkPlan } from '../../../../client/stack/deploy.js';
+import {
+  deployPlainVariables,
+  describeUndeployedVariables,
+  fetchStackFollows,
+} from '../../../../client/stack/follows.js';
+import { createWarning } from '../../../../model/warnings/warning.js';
+import type { VariableList } from '../../../../proto/gen/swarm/v1/VariableList.js';
 import type { App } from '../../../app.js';
 import { createClusterContext } from '../../../cluster-client.js';
 import { exitCodes, type ExitCode } from '../../../exit-codes.js';
 import { addResultFormat } from '../../../flags/scripting.js';
+import { waitForCommit } from '../../../follow/await-commit.js';
 import { addConsentOptions, runWithConsentPrompts } from '../../consent.js';
 import { addDeployOptions, executePlan, type DeployFlags } from '../execute-plan.js';
 import type { PlanFormatFlags } from '../options.js';
@@ -73,18 +81,37 @@ export async function changeVariables(
   };
   for (const [title, list] of Object.entries(lists))
     if (list.length > 0) printNote(`${title}: ${formatShortList(list, LISTED_NAMES_MAX)}`);
-  if (plainNames.length > 0)
+  if (plainNames.length > 0) {
+    const isFollowed = !flags.stage && (await fetchStackFollows(context, stack)).length > 0;
     printNote(
-      `Plain, and not sealed: ${formatShortList(plainNames, LISTED_NAMES_MAX)}. Keys such as "image" get a plain value with the next deploy`,
+      `Plain, and not sealed: ${formatShortList(plainNames, LISTED_NAMES_MAX)}. Keys such as "image" get a plain value with ${isFollowed ? 'a deploy of the followed branch' : 'the next deploy'}`,
     );
+  }
   /** Variables that no service gets now, and that only a later deploy can use. */
   const pendingNames = flags.stage ? changedNames : unusedNames.filter((name) => !plainNames.includes(name));
   if (pendingNames.length > 0)
     printNote(`For the next deploy, if its files use them: ${formatShortList(pendingNames, LISTED_NAMES_MAX)}`);
 
   const changesServices = planned.plan.operations.length > 0;
+  let code: ExitCode = exitCodes.done;
   if (flags.dryRun && (changesServices || flags.format === 'json')) await printPlan(app, planned, flags);
-  else if (changesServices) return executePlan(app, planned, { ...flags, ...consent, message });
+  else if (changesServices) code = await executePlan(app, planned, { ...flags, ...consent, message });
   else app.warn(planned.plan.warnings ?? []);
+  if (code !== exitCodes.done || flags.dryRun || flags.stage) return code;
+  return deployFollowedBranch(app, stack, { before: variablesBefore, stored: variablesAfter }, flags);
+}
+
+async function deployFollowedBranch(
+  app: App,
+  stack: string,
+  variables: { before: VariableList; stored: VariableList },
+  flags: VariableChangeFlags,
+): Promise<ExitCode> {
+  const deploy = await deployPlainVariables(createClusterContext(app), stack, variables);
+  if (!deploy) return exitCodes.done;
+  if (!deploy.isRequested)
+    app.warn([createWarning('variable_awaits_commit', describeUndeployedVariables(deploy.follow))]);
+  else if (flags.detach) app.result.add({ status: 'running' });
+  else return waitForCommit(app, deploy.follow);
   return exitCodes.done;
 }
