@@ -36,6 +36,10 @@ export function useOf(lab: Lab, host: string, program: Program): Use {
   return { ticks: sum('ticks'), wakes: sum('wakes'), memory: sum('memory'), anonymous: sum('anonymous') };
 }
 
+/** Returns the processes of a host whose command line matches, whoever has started them. */
+export const listUses = (lab: Lab, host: string, command: RegExp): (Use & { pid: number })[] =>
+  [...processesOf(lab.name, host)].flatMap((pid) => read(pid) ?? []).filter((each) => command.test(each.command));
+
 /** Undefined if the process has ended in the meantime. */
 function read(pid: number): (Use & { pid: number; parent: number; command: string }) | undefined {
   try {

@@ -61,11 +61,15 @@ export class LabGitServer {
     return (await this.run(script)).split(' ')[1] ?? '';
   }
 
-  /** Serves the repository to whoever has the token. Returns the server's certificate, which is its own authority. */
-  async serveHttps(token: string): Promise<string> {
+  /**
+   * Serves the repository to whoever has the token. Returns the server's certificate, which is its own authority. `env`
+   * is for the program that issues it.
+   */
+  async serveHttps(token: string, env: Readonly<Record<string, string>> = {}): Promise<string> {
     const subject = `-subj /CN=git -addext subjectAltName=IP:${this.#lab.address(this.#host)}`;
     const files = `-keyout ${FOLDER}/key.pem -out ${FOLDER}/cert.pem`;
-    await this.run(`openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 ${subject} ${files}`);
+    const issue = `openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 ${subject} ${files}`;
+    await this.#lab.must(this.#host, issue.split(' '), { env });
     const program = join(import.meta.dirname, 'git-https-main.js');
     await this.#lab.startProgram(this.#host, 'git', [process.execPath, program, FOLDER, String(HTTPS_PORT), token]);
     await until('the HTTPS server listens', async () => (await this.run(`ss -Hltn 'sport = :${HTTPS_PORT}'`)) !== '');

@@ -169,4 +169,21 @@ test('a followed branch reaches nothing outside its checkout, and says why it ca
     await git.push('Build elsewhere', { 'app/build.sh': 'echo built here; exit 1' });
     await expectFailure(/built here[^]*the leader builds in place of node h2/);
   });
+
+  await chapter('ten commits of 50,000 files cost none of three managers an election', async () => {
+    const managers = ['h1', 'h2', 'h3'];
+    for (const host of ['h2', 'h3']) await lab.startSwarmd(host);
+    await cluster.join('h3', await cluster.token('manager'));
+    await cluster.swarm('node', 'promote', 'h2');
+    await cluster.agreed(managers);
+    const countElections = (): number =>
+      managers.flatMap((host) => lab.log(host, 'swarmd', Infinity).match(/"msg":"leading"/g) ?? []).length;
+    const elections = countElections();
+    await git.run('for folder in $(seq 100); do mkdir -p notes/$folder; seq 500 | split -l 1 - notes/$folder/; done');
+    for (let version = 10; version < 20; version++) {
+      await git.push('Keep many notes', { ...createPage(version), 'app/build.sh': 'true' });
+      await expectPage(version);
+    }
+    assert.equal(countElections(), elections);
+  });
 });
