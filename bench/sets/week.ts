@@ -8,7 +8,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { toKeepOptions } from '../../agent/backups/snapshots.js';
-import { initWithCheapKey } from '../../e2e/backups/cheap-key.js';
 import { resticProgram } from '../../e2e/images/restic.js';
 import { until } from '../../e2e/lab/run.js';
 import { must } from '../../lib/assert.js';
@@ -69,7 +68,7 @@ async function runWeek({ shell, home }: MethodsBench, writes: string) {
   );
   await runSql(`CREATE TABLE t (id serial PRIMARY KEY, note text);
     INSERT INTO t (note) SELECT ${NOTE} FROM generate_series(1, ${ROWS}); VACUUM ANALYZE t;`);
-  await initWithCheapKey(join(home, 'week'), join(home, 'password'));
+  await shell(`${restic} init`);
   const sizes = { upload: 0, end: 0, peak: 0 };
   for (let day = 1; day <= 7; day++) {
     for (const [index, time] of ['23:15', '23:30', '23:45'].entries()) {

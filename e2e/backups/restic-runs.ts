@@ -8,8 +8,8 @@ interface EngineEvent {
   Actor: { ID: string; Attributes: { name?: string } };
 }
 
-/** For a folder as the target, the command follows this option. */
-const COMMAND = /^exec_start: restic .*?--password-file \S+ (\w+(?: --dry-run| --prune)?)/;
+/** For a folder and for a held repository, the command follows these options. */
+const COMMAND = /^exec_start: restic .*?--password-file \S+ (?:--option \S+ )?(\w+(?: --dry-run| --prune)?)/;
 
 export class ResticRuns {
   readonly #lab: Lab;

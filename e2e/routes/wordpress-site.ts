@@ -8,7 +8,6 @@ import { containerOf, runIn } from '../scenarios/compose/containers.js';
 import { folder } from '../scenarios/folder.js';
 
 /** Those that a backup of the stack uses in the target "vault". */
-export const WORDPRESS_REPOSITORIES = ['press_db', 'press_html', '_stack.press'];
 
 const SITE = 'http://press.test';
 const EVERY_MS = 250;

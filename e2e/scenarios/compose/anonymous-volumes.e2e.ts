@@ -80,7 +80,7 @@ test('a slot keeps what its tasks write to anonymous volumes', async (t) => {
   });
 
   await chapter('a backup of the stack, a move, and a restore', async () => {
-    await new Vault(t).addTo(cluster, [name, '_stack.notes']);
+    await new Vault(t).addTo(cluster);
     await deploy(2, { more: { 'x-backup': { to: 'vault', schedule: '0 3 29 2 *' } } });
     await assertKeptAfter(() => cluster.swarm('stack', 'backup', 'notes'));
     const other = hostOf(cluster, getTask()) === 'h1' ? 'h2' : 'h1';

@@ -3,7 +3,6 @@
 import assert from 'node:assert/strict';
 import { dirname, join } from 'node:path';
 import test, { type TestContext } from 'node:test';
-import { initWithCheapKey } from '../../backups/cheap-key.js';
 import { loadImage } from '../../images/load.js';
 import { resticImage } from '../../images/restic.js';
 import { until } from '../../lab/run.js';
@@ -11,7 +10,6 @@ import { available } from '../available.js';
 import { Cluster } from '../cluster.js';
 import { folder } from '../folder.js';
 import { Ledger, type Changes } from '../ledger.js';
-import { clusterIdOf } from '../sets/vault.js';
 
 const BACKED_UP = { 'x-backup': { to: 'vault', method: 'live', keep: { last: 2 } } };
 const TESTED = { 'x-backup': { ...BACKED_UP['x-backup'], test_schedule: '@yearly' } };
@@ -247,11 +245,9 @@ test('data in doubt: the cluster waits or says so', async (t) => {
   await loadImage(cluster.lab, restic);
   const password = folder(t)('password', 'a long password');
   await cluster.swarm('backup-target', 'create', '--password-file', password, 'vault', dirname(password));
-  const repositories = join(dirname(password), await clusterIdOf(cluster));
   for (const [stack, title, story, changes] of STORIES) {
     await t.test(title, async (t) => {
       const { settings = BACKED_UP } = changes ?? {};
-      if ('x-backup' in settings) await initWithCheapKey(join(repositories, `${stack}_db`), password);
       // Each stack looks like the removed one of the story before, under a new name.
       const db = await Ledger.start(t, cluster, stack, { on: 'h3', ...changes, settings }, '--accept-empty-data');
       await story(db, cluster, t).finally(() => db.remove());

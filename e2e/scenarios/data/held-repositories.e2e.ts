@@ -1,12 +1,13 @@
 // Tier: rest
-/** A holder whose disk fills or loses power, with real restic in a real engine. */
+/** A holder whose disk fills or loses power, and the cheap keys, with real restic in a real engine. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { buildHeldRepository, HOLDER_FOLDER as FOLDER, runInVolume, toFilesSource } from '../../backups/held.js';
-import { BackupNode } from '../../backups/node.js';
+import { BackupNode, KEEP_ALL } from '../../backups/node.js';
 import { toolsImage } from '../../backups/odd-files.js';
+import { BACKUP_PASSWORD, FolderStore } from '../../backups/store.js';
 import { loadImage } from '../../images/load.js';
-import { resticImage } from '../../images/restic.js';
+import { resticImage, resticProgram } from '../../images/restic.js';
 import { Lab } from '../../lab/lab.js';
 import { until } from '../../lab/run.js';
 import { available } from '../available.js';
@@ -46,6 +47,39 @@ test('a node that holds repositories', async (t) => {
     assert.equal(await digest(await node.restore(repository, second)), await digest('data'));
     await node.call('holder-remove', { id: 'budget' });
     await node.shell(`umount ${FOLDER}`);
+  });
+
+  await t.test('plain restic reads what a cheap key has stored, and damage is still found', async () => {
+    const store = await FolderStore.start(lab, 'h1');
+    await node.call('target-check', { target: store.target(), create: true });
+    const inFolder = { target: store.target(), clusterId: 'c1', volumeId: 'plain' };
+    const program = await resticProgram();
+    await runInVolume(node, 'small', 'head -c 300k /dev/urandom >/v/file');
+    for (const [repository, path, password, cost] of [
+      [buildHeldRepository('plain'), `${FOLDER}/plain`, 'password of plain', /"N":2,/],
+      [inFolder, `${store.folder}/c1/plain`, BACKUP_PASSWORD, /"N":\d{5},/],
+    ] as const) {
+      await node.backUp(repository, toFilesSource('small'), { create: true });
+      const { backup } = await node.backUp(repository, toFilesSource('small'), {}, { ...KEEP_ALL, last: 1 });
+      const inRepository = (script: string) =>
+        node.shell(
+          `cd "$1"; export RESTIC_PASSWORD=$2; restic="$3 --no-cache -q -r ."; ${script}`,
+          path,
+          password,
+          program,
+        );
+      assert.equal(await inRepository('$restic check --read-data; ls snapshots'), backup.snapshot);
+      const keys = await inRepository('tail keys/*');
+      assert.match(keys, /^{[^\n]*}$/);
+      assert.match(keys, cost);
+
+      await inRepository('echo damage | dd of="$(ls -S data/*/* | head -n 1)" bs=1 seek=1000 conv=notrunc');
+      assert.match((await node.call('backup-check', { repository })).damage, /pack \w+ contains/);
+      await assert.rejects(node.restore(repository, backup), /restic restore failed .*verification failed/);
+      await inRepository('$restic key passwd --new-password-file <(echo another)');
+      await assert.rejects(node.store(repository, toFilesSource('small')), { code: 'REPOSITORY_PASSWORD' });
+    }
+    await node.call('holder-remove', { id: 'plain' });
   });
 
   await t.test('a power cut in the next backup costs no confirmed one, and leaves no lock', async () => {

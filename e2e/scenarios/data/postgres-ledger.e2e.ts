@@ -39,7 +39,6 @@ test(`postgres ledger: each restore has exactly the rows of the moment that it n
   const random = new SeededRandom(SEED);
   const history = new RandomHistory(shop, random);
   const chapter = chapters(t);
-  await shop.useCheapKeys();
   await history.begin();
   let hasPassed = true;
   for (const deck = [...FIRST]; hasPassed && (deck.length > 0 || history.restores < RESTORES);) {

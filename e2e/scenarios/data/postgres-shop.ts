@@ -1,10 +1,9 @@
 /** A shop whose database has `method: postgres`, for the scenarios about its restores. The manager is h1. */
 import assert from 'node:assert/strict';
-import { dirname, join } from 'node:path';
+import { dirname } from 'node:path';
 import type { TestContext } from 'node:test';
 import { must } from '../../../lib/assert.js';
 import { parseTime } from '../../../lib/clock.js';
-import { initWithCheapKey } from '../../backups/cheap-key.js';
 import { postgresFolders, postgresImage, type PostgresVersion } from '../../images/postgres.js';
 import { until } from '../../lab/run.js';
 import type { Cluster } from '../cluster.js';
@@ -60,15 +59,6 @@ export class Shop extends PostgresStack {
     return `postgres:${this.version}`;
   }
 
-  /** Returns the folder of a repository, such as "shop_db" or "_archive.shop_db". */
-  async repository(name: string): Promise<string> {
-    return join(this.vault, (await this.cluster.swarm('info', '--format', '{{.ClusterID}}')).trim(), name);
-  }
-  /** Before the first deploy. */
-  async useCheapKeys(): Promise<void> {
-    for (const name of ['shop_db', '_archive.shop_db'])
-      await initWithCheapKey(await this.repository(name), this.password);
-  }
   /** Base backups of a gated shop wait, as those of a large database would, until the returned file is removed. */
   holdBaseBackups(): string {
     return this.#inGate('closed');

@@ -13,7 +13,6 @@ const NAMES = `SELECT string_agg(name, ' ' ORDER BY name) FROM customers`;
 export async function mishaps(t: TestContext, version: PostgresVersion): Promise<void> {
   const shop = await Shop.open(t, version, () => Cluster.up(t, 3));
   if (!shop) return;
-  await shop.useCheapKeys();
   const chapter = chapters(t);
   await chapter('one line of the stack file protects the database', async () => {
     await shop.deploy();

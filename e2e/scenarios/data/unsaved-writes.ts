@@ -67,7 +67,7 @@ export async function backUpUnsavedWrites(
   };
 
   await chapter('a Redis with its defaults: the method stop has every key', async () => {
-    await new Vault(t).addTo(cluster, [VOLUME]);
+    await new Vault(t).addTo(cluster);
     const plan = await deploy(defineRedis('stop'));
     assert.match(plan, /has the method stop\. The method freeze needs no stop/);
     await addKeys();

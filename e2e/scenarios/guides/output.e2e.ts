@@ -94,8 +94,7 @@ test('guides: the output that they show is what their commands print', async (t)
   });
 
   await chapter('a first deploy', async () => {
-    const repositories = ['shop', 'staging'].flatMap((name) => [`${name}_db`, `_archive.${name}_db`, `_stack.${name}`]);
-    await new Vault(t).addTo(cluster, repositories);
+    await new Vault(t).addTo(cluster);
     await type('mkdir web; cat >web/Dockerfile', DOCKERFILE);
     await type('swarm stack env set shop LOG_LEVEL=debug; swarm stack env set --generate shop SESSION_KEY');
     await runAndCompare('images.md', '## Build and deploy in one step');

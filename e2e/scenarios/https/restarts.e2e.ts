@@ -18,7 +18,7 @@ import { launchBrowser } from '../../page/browser.js';
 import { Customers, PLAIN_APP, plainAppImage, routesOf } from '../../routes/customers.js';
 import { PACED_SECONDS, releaseToShortQueue } from '../../routes/short-queue.js';
 import { beginDownload, beginUpload } from '../../routes/transfers.js';
-import { WORDPRESS_REPOSITORIES, WordpressSite } from '../../routes/wordpress-site.js';
+import { WordpressSite } from '../../routes/wordpress-site.js';
 import { available } from '../available.js';
 import { chapters } from '../chapters.js';
 import { Cluster } from '../cluster.js';
@@ -34,7 +34,7 @@ test('restarts: visitors of a single task see no error', async (t) => {
   const cluster = await Cluster.up(t, 2);
   const { lab } = cluster;
   for (const image of images) await loadImage(lab, image);
-  await new Vault(t).addTo(cluster, ['notes_data', ...WORDPRESS_REPOSITORIES]);
+  await new Vault(t).addTo(cluster);
   const customers = await Customers.at(t, lab);
   const { visitor } = customers;
   const [chapter, write] = [chapters(t), folder(t)];

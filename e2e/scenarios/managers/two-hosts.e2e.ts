@@ -38,7 +38,7 @@ test('two hosts: the site outlives the manager, and after its replacement the wo
   const chapter = chapters(t);
 
   await chapter('the data moves to the worker, and the manager is backed up', async () => {
-    await new Vault(t).addTo(cluster, ['shop_data', '_stack.shop']);
+    await new Vault(t).addTo(cluster);
     await cluster.swarm('node', 'update', '--availability', 'pause', 'h2');
     await type('h1', 'swarm stack deploy --resolve-image never shop; swarm node update --availability active h2');
     await sign('h1', 1);

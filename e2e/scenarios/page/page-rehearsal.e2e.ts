@@ -67,7 +67,7 @@ test('page-rehearsal', { skip }, async (t) => {
   if (!restic) return;
   const cluster = await Cluster.up(t, 1);
   await loadImage(cluster.lab, restic);
-  await new Vault(t).addTo(cluster, ['notes_data', '_stack.notes']);
+  await new Vault(t).addTo(cluster);
   const [registry, write] = [await Registry.start(cluster.lab, 'h1', { login: false }), folder(t)];
   const images: string[] = [];
   for (const version of ['1', '2', '3'])

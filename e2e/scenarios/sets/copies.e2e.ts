@@ -10,7 +10,7 @@ import { chapters } from '../chapters.js';
 import { Cluster } from '../cluster.js';
 import { clusterWith } from '../data/postgres-stack.js';
 import { printedIn } from '../printed.js';
-import { Gallery, GALLERY_REPOSITORIES, lacking } from './gallery.js';
+import { Gallery, lacking } from './gallery.js';
 import { clusterIdOf, Vault } from './vault.js';
 
 const MAIL_SERVER = `require('net').createServer((client) => client.on('error', () => {}).end('220 ready')).listen(2525)`;
@@ -21,7 +21,7 @@ test('backup sets: a copy is isolated, a test cleans up, and a restore in place 
   const { lab } = cluster;
   const [vault, site, chapter] = [new Vault(t), new Gallery(t, lab), chapters(t)];
   await cluster.waitLongForNodes();
-  await vault.addTo(cluster, GALLERY_REPOSITORIES);
+  await vault.addTo(cluster);
   await lab.startProgram('h2', 'mail', [process.execPath, '-e', MAIL_SERVER]);
   const idle = { image: 'busybox', init: true, command: 'sleep 1d' };
   const services = { relay: { ...idle, network_mode: 'host' } };

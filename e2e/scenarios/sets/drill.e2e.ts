@@ -13,16 +13,16 @@ test("backup sets: after a drill, a real restore does not take the drill's old d
   const production = await clusterWith(t, [], () => Cluster.up(t, 3, 1));
   if (!production) return;
   const { lab } = production;
-  const [vault, repositories] = [new Vault(t), ['s_data', '_stack.s']];
+  const vault = new Vault(t);
   const clusterOn = async (host: string) => {
     const cluster = { swarm: (...args: string[]) => lab.swarm(host, args) };
     await lab.startSwarmd(host);
     await cluster.swarm('init', '--advertise-addr', lab.address(host), '--dispatcher-heartbeat', '30s');
-    await vault.addTo(cluster, repositories);
+    await vault.addTo(cluster);
     return cluster;
   };
   await production.waitLongForNodes();
-  await vault.addTo(production, repositories);
+  await vault.addTo(production);
   const app = {
     image: 'busybox',
     init: true,

@@ -35,8 +35,6 @@ STOPSIGNAL SIGTERM`;
 const MIGRATION =
   'CREATE TABLE IF NOT EXISTS photos (name text); CREATE TABLE IF NOT EXISTS migrations (n int); INSERT INTO migrations VALUES (1)';
 
-export const GALLERY_REPOSITORIES = ['shop_db', '_archive.shop_db', 'shop_project.uploads', '_stack.shop'];
-
 export class Gallery {
   readonly #lab: Lab;
   readonly #write: ReturnType<typeof folder>;

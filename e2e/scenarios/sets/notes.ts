@@ -4,11 +4,6 @@ import type { Lab } from '../../lab/lab.js';
 
 /** Each host has its own /var/lib. */
 const PROJECT = '/var/lib/notes';
-export const NOTES_REPOSITORIES = [
-  '_stack.notes',
-  'notes_index',
-  ...['data', 'title', 'settings'].map((name) => `host-folder.var--lib--notes--${name}`),
-];
 
 const SERVICES = {
   web: {

@@ -18,8 +18,6 @@ const SERVERS = {
 };
 const NAMES = Object.keys(SERVERS);
 
-export const QUEUE_REPOSITORIES = ['_stack.queues', ...NAMES.map((name) => `queues_${name}`)];
-
 export class Queues {
   readonly #cluster: Cluster;
   readonly #host: string;

@@ -1,9 +1,10 @@
 // Tier: rest
-/** Each run of restic derives a key, and each container costs as much again. So their numbers must not grow unnoticed. */
+/** A small backup costs what its runs of restic and its containers cost. So their numbers must not grow unnoticed. */
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
+import { isDeepStrictEqual } from 'node:util';
 import { DEFAULT_RESTIC_IMAGE } from '../../../model/volume/repository.js';
 import { ResticRuns } from '../../backups/restic-runs.js';
 import { postgresImage } from '../../images/postgres.js';
@@ -12,6 +13,7 @@ import { until } from '../../lab/run.js';
 import { Cluster } from '../cluster.js';
 import { clusterWith } from '../data/postgres-stack.js';
 import { folder } from '../folder.js';
+import { backUpPatiently } from './album.js';
 import { clusterIdOf, Vault } from './vault.js';
 
 const NEVER = { to: 'vault', schedule: '@never' };
@@ -37,8 +39,9 @@ const DATABASE = {
 
 const CONFIRM = 'rewrite, forget --dry-run, forget';
 const TWO_PASSES = `backup, snapshots, backup, ${CONFIRM}`;
-const CREATE = 'snapshots, snapshots, backup';
-const SET_RESTORE = ['snapshots, snapshots, dump', 'dump, snapshots', 'restore'];
+const CREATE = 'snapshots, snapshots, init, backup';
+const HELD = 'backup, rewrite, forget --dry-run';
+const SET_RESTORE = ['snapshots, snapshots, dump, dump, snapshots', 'restore'];
 
 /** A command, and what restic runs for it in each container. */
 const EXPECTED: [string, string[]][] = [
@@ -65,7 +68,7 @@ test('backups and restores start restic no more often than they must, and leave 
   if (!cluster) return;
   const { lab } = cluster;
   const vault = new Vault(t);
-  await vault.addTo(cluster, ['shop_files', '_stack.shop', 'pg_db', '_archive.pg_db']);
+  await vault.addTo(cluster);
   const deploy = (name: string, stack: object) =>
     cluster.swarm(
       'stack',
@@ -77,6 +80,7 @@ test('backups and restores start restic no more often than they must, and leave 
       name,
     );
   await deploy('shop', STACK);
+  const listContainers = () => lab.must('h1', ['docker', 'ps', '--quiet', '--filter', 'name=swarm-restic']);
   const runs = new ResticRuns(lab, 'h1');
   await runs.take();
   for (const [command, expected] of EXPECTED)
@@ -88,8 +92,26 @@ test('backups and restores start restic no more often than they must, and leave 
         containers.map((commands) => commands.join(', ')),
         expected,
       );
-      assert.equal(await lab.must('h1', ['docker', 'ps', '--quiet', '--filter', 'name=swarm-restic']), '');
+      await until('its containers are gone', async () => (await listContainers()) === '');
     });
+
+  await t.test('a default set needs one container for each volume, and none if nothing has changed', async () => {
+    await deploy('blog', { services: STACK.services, volumes: { files: {} } });
+    const backUp = async (): Promise<string[]> => {
+      await runs.take();
+      await backUpPatiently(cluster, 'stack', 'backup', 'blog');
+      return (await runs.take()).map((commands) => commands.join(', '));
+    };
+    await backUp();
+    const backUpTwice = async (): Promise<string[][]> => {
+      await cluster.swarm('exec', 'blog_app', 'touch', '/files/new');
+      return [await backUp(), await backUp()];
+    };
+    const [expected, first] = [[[`${HELD}, ${HELD}`], []], await backUpTwice()];
+    // A scheduled set may fall into one round, but not into two.
+    assert.deepEqual(isDeepStrictEqual(first, expected) ? first : await backUpTwice(), expected);
+    await cluster.swarm('stack', 'rm', '--volumes', 'blog');
+  });
 
   await t.test('a WAL archive, whose reconciliations run beside the commands', async (t) => {
     await deploy('pg', DATABASE);

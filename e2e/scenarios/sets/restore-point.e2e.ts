@@ -13,7 +13,7 @@ test('app upgrade: a restore point undoes it, also after the set with its base b
   const cluster = await clusterWith(t, [postgresImage()], () => Cluster.up(t, 1));
   if (!cluster) return;
   await cluster.waitLongForNodes();
-  await new Vault(t).addTo(cluster, ['shop_db', '_archive.shop_db', '_stack.shop']);
+  await new Vault(t).addTo(cluster);
   const write = folder(t);
   const deploy = async (image: string): Promise<void> => {
     await cluster.lab.must('h1', ['docker', 'tag', 'busybox', image]);

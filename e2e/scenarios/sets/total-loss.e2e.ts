@@ -14,9 +14,9 @@ import { clusterWith } from '../data/postgres-stack.js';
 import { printedIn } from '../printed.js';
 import { hostOf } from '../probe.js';
 import { Album, ALBUM_VOLUME, backUpPatiently } from './album.js';
-import { DB_PASSWORD, Gallery, GALLERY_REPOSITORIES, lacking } from './gallery.js';
-import { Notes, NOTES_REPOSITORIES } from './notes.js';
-import { QUEUE_REPOSITORIES, Queues } from './queues.js';
+import { DB_PASSWORD, Gallery, lacking } from './gallery.js';
+import { Notes } from './notes.js';
+import { Queues } from './queues.js';
 import { clusterIdOf, Vault } from './vault.js';
 
 test('total loss: a new host serves the site from the target alone, and each row has its file', async (t) => {
@@ -30,13 +30,7 @@ test('total loss: a new host serves the site from the target alone, and each row
 
   await chapter('one key backs up the app and its database on two nodes, and PostgreSQL keeps running', async () => {
     await cluster.waitLongForNodes();
-    await vault.addTo(cluster, [
-      ...GALLERY_REPOSITORIES,
-      ALBUM_VOLUME,
-      '_stack.album',
-      ...QUEUE_REPOSITORIES,
-      ...NOTES_REPOSITORIES,
-    ]);
+    await vault.addTo(cluster);
     await site.deploy('h1', 'one');
     const [web, db] = ['shop_web', 'shop_db'].map((name) => hostOf(cluster, cluster.running(name)[0]!));
     if (web === db) await cluster.swarm('volume', 'move', 'shop_project.uploads', db === 'h1' ? 'h2' : 'h1');

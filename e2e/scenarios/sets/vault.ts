@@ -1,8 +1,6 @@
 /** A target for backup sets in a folder that outlives all hosts, with the files that its user keeps elsewhere. */
-import { existsSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname } from 'node:path';
 import type { TestContext } from 'node:test';
-import { initWithCheapKey } from '../../backups/cheap-key.js';
 import type { Lab } from '../../lab/lab.js';
 import type { Cluster } from '../cluster.js';
 import { folder } from '../folder.js';
@@ -19,11 +17,7 @@ export class Vault {
     this.#recoveryKey = keep('recovery.key', 'another and much longer password');
   }
 
-  /** `repositories`: those that the scenario will use. They get cheap keys. */
-  async addTo(cluster: Pick<Cluster, 'swarm'>, repositories: readonly string[]): Promise<void> {
-    const id = await clusterIdOf(cluster);
-    for (const name of ['_index', ...repositories.map((each) => join(id, each))])
-      if (!existsSync(join(this.address, name))) await initWithCheapKey(join(this.address, name), this.password);
+  async addTo(cluster: Pick<Cluster, 'swarm'>): Promise<void> {
     const keys = ['--password-file', this.password, '--recovery-key-file', this.#recoveryKey];
     await cluster.swarm('backup-target', 'create', ...keys, 'vault', this.address);
   }

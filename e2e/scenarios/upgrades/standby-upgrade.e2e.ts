@@ -42,7 +42,7 @@ test('standby upgrade: operations under way end well, and a failover loses no co
   const { primary } = await bank.isProtected();
   for (const host of WORKERS) await lab.startSwarmd(host).then(async () => cluster.join(host, await cluster.token()));
   const vault = new Vault(t);
-  await vault.addTo(cluster, ['wiki_db', '_stack.wiki']);
+  await vault.addTo(cluster);
   const mail = await Ledger.start(t, cluster, 'mail', { on: 'h4' });
   const wiki = await Ledger.start(t, cluster, 'wiki', { on: 'h5' });
   const sets = folder(t)('sets.yml', 'x-backup: { to: vault }');
