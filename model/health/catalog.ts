@@ -70,6 +70,7 @@ const DESCRIPTIONS: Record<(typeof HEALTH_RULES)[RuleGroup][number]['code'], str
   deploy_rolled_back: 'a deploy has failed, and was rolled back',
   commit_failed: 'the newest commit of a followed branch could not be built or deployed',
   commit_awaits_consent: 'the newest commit of a followed branch needs the consent of a user',
+  commit_waits: 'the newest commit of a followed branch waits, such as during a pause',
   branch_unreachable: 'a followed branch cannot be fetched',
   volume_unanswered: 'after a recovery of the managers, a node that may have the data of a volume has not answered',
   volume_replaced: 'the only known copies of a volume were replaced by one on a node that is not in the swarm',

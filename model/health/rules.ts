@@ -25,7 +25,7 @@ import { findExhaustedDisk, findNearlyFullDisk, findUnlimitedLog, findNodeNotice
 import { findDnsDenied, findDnsFailing, findFailedDnsNames, findStaleDnsAddresses } from './dns.js';
 import { findBlockedDrain } from './drains.js';
 import { findMissingEncryption } from './encryption.js';
-import { findCommitAwaitingConsent, findFailedCommit, findUnreachableBranch } from './follows.js';
+import { findCommitAwaitingConsent, findFailedCommit, findUnreachableBranch, findWaitingCommit } from './follows.js';
 import { createFaultRule } from './host-faults.js';
 import { findMissingImage } from './images.js';
 import { findFullNetwork, computeAddressUsage, type NetworkAddressUsage } from './networks.js';
@@ -208,6 +208,7 @@ const STACK_RULES = [
 const FOLLOW_RULES = [
   { code: 'commit_failed', topic: 'commit', severity: 'warning', waits: 1, find: findFailedCommit },
   { code: 'commit_awaits_consent', topic: 'consent', severity: 'warning', waits: 0, find: findCommitAwaitingConsent },
+  { code: 'commit_waits', topic: 'wait', severity: 'warning', waits: 1, find: findWaitingCommit },
   { code: 'branch_unreachable', topic: 'branch', severity: 'warning', waits: 30, find: findUnreachableBranch },
 ] as const satisfies readonly HealthRule<StackFollow>[];
 
@@ -384,7 +385,7 @@ export function* runHealthRules(context: HealthContext, skipped?: ReadonlySet<st
         if (!finding) continue;
         const subject = toSubject(input);
         if (belongsToRestoreTest(subject, view)) return;
-        const key = buildProblemKey(subject, rule, context);
+        const key = buildProblemKey(subject, { rule, ...finding }, context);
         const since = Math.min(finding.since, context.findSince?.({ key, rule }) ?? now, now);
         found.push({ ...finding, since, rule, subject, key });
       }
