@@ -12,7 +12,7 @@ import { chapters } from '../chapters.js';
 import { Cluster } from '../cluster.js';
 import { folder } from '../folder.js';
 import { printedIn } from '../printed.js';
-import { createPage, fetchFollow, SHOP_FILES, SHOP_PORT } from './followed-shop.js';
+import { awaitCommit, createPage, fetchFollow, SHOP_FILES, SHOP_PORT } from './followed-shop.js';
 
 const TOKEN = 'a/token:with@signs';
 const PRIVATE = 'PRIVATE=only-on-the-manager';
@@ -50,6 +50,8 @@ test('a followed branch reaches nothing outside its checkout, and says why it ca
     const total = 1024 * parseInt(await lab.must('h2', ['sed', '-n', 's/^MemTotal: *//p', '/proc/meminfo']), 10);
     assert.ok(Number(memory) < total, `the memory limit is ${memory}`);
   };
+  /** The flags with which a stack can read the repository by HTTPS. */
+  const https: string[] = [];
   const awaitEndOfStep = () =>
     until('the step has ended', async () => (await lab.exec('h2', ['pgrep', '-fx', SLOW_STEP])).code !== 0);
 
@@ -64,6 +66,7 @@ test('a followed branch reaches nothing outside its checkout, and says why it ca
       word.startsWith('https:') ? git.httpsUrl : word === 'token.txt' ? write('token', TOKEN) : word,
     );
     await expectPage(1, ...args, '--ca-file', ca, '--interval', '1h', '--build-node', 'h2');
+    https.push('--ca-file', ca, '--token-file', write('token', TOKEN));
     const shown =
       (await follow('--format', 'json')).stdout + (await cluster.swarm('timeline')) + lab.log('h1', 'swarmd');
     assert.doesNotMatch(shown, /with(@|%40)signs/);
@@ -162,6 +165,49 @@ test('a followed branch reaches nothing outside its checkout, and says why it ca
     assert.match(log, /^#\d+ .*RUN sh \/app\/build\.sh/m);
     assert.doesNotMatch(log, /not trimmed|in place of/);
     assert.equal(log.includes('builds have no limits'), !canLimit);
+  });
+
+  await chapter('a slow build holds up neither another stack nor its own fix', async () => {
+    await follow('--interval', '2s', '--detach');
+    const slow = await git.push('Build for ever', {
+      'app/build.sh': SLOW_STEP,
+      'blog/compose.yaml': 'services: { web: { build: { context: ., network: none }, init: true } }',
+      'blog/Dockerfile': 'FROM busybox\nRUN echo a post >/post\nCMD ["sleep", "1d"]',
+    });
+    const isStepRunning = async (): Promise<boolean> => (await lab.exec('h2', ['pgrep', '-fx', SLOW_STEP])).code === 0;
+    await until('h2 runs the step', isStepRunning);
+    await cluster.swarm('stack', 'follow', 'blog', git.httpsUrl, '--folder', 'blog', '--build-node', 'h2', ...https);
+    assert.equal(await cluster.swarm('exec', 'blog_web', 'cat', '/post'), 'a post\n');
+    assert.ok(await isStepRunning());
+    await cluster.swarm('stack', 'follow', 'blog', '--stop');
+    const fix = await git.push('End the build', { ...createPage(4), 'app/build.sh': 'true' });
+    const { state, commits } = await awaitCommit(lab, 'h1', fix);
+    assert.deepEqual([state, commits.find(({ id }) => id === slow)?.outcome], ['deployed', 'superseded']);
+    await awaitEndOfStep();
+  });
+
+  await chapter('a stop says that it pauses, a push during it raises an alert, and the start deploys it', async () => {
+    const { stderr } = await cluster.trySwarm('service', 'stop', 'shop_store');
+    assert.match(stderr, /stack shop now deploys no commits of branch main, until its stopped services are started/);
+    const files = SHOP_FILES['compose.yaml'].replace('replicas: 2,', 'replicas: 2, labels: [mark=${MARK:-none}],');
+    const commit = await git.push('Add a label', { 'compose.yaml': files });
+    await until('an alert has the commit', async () =>
+      /a commit of stack shop is not deployed/.test(await cluster.swarm('timeline')),
+    );
+    await cluster.swarm('service', 'start', 'shop_store');
+    assert.equal((await awaitCommit(lab, 'h1', commit)).state, 'deployed');
+  });
+
+  await chapter('a plain variable reaches the keys that only a deploy sets, without a push', async () => {
+    await cluster.swarm('stack', 'env', 'set', '--plain', 'shop', 'MARK=new');
+    assert.equal(await cluster.swarm('service', 'inspect', 'shop_web', '--format', '{{.Spec.Labels.mark}}'), 'new\n');
+  });
+
+  await chapter('a push to another folder does not roll a failed release out again', async () => {
+    const broken = await git.push('Break the shop', { 'app/start.sh': 'exit 3' });
+    assert.equal((await awaitCommit(lab, 'h1', broken)).commits[0]?.error_code, 'DEPLOY_FAILED');
+    const other = await git.push('Describe the blog', { 'blog/README.md': 'A blog' });
+    assert.equal((await awaitCommit(lab, 'h1', other)).commits[0]?.error_code, 'FOLLOW_RELEASE_FAILED');
   });
 
   await chapter('the leader builds in place of a lost node', async () => {

@@ -40,6 +40,7 @@ export interface ShownFollow {
   message: string;
   log: string;
   deploy_key: string;
+  commits: { id: string; outcome: string; waits_for: string | null; error_code: string | null }[];
 }
 
 /** Returns what `swarm stack follow` shows, or undefined while the host's manager cannot tell. */
