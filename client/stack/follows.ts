@@ -1,11 +1,14 @@
 /** Reads which git branches stacks follow, and what a user's change means for that. */
 import { SwarmError } from '../../lib/errors.js';
 import type { ClusterAccess } from '../../model/cluster-access.js';
+import { getFollowDetails, isAttemptInProgress } from '../../model/follow/state.js';
 import { judgeHeadCommit } from '../../model/follow/verdict.js';
 import type { ReadFollowLogRequest } from '../../proto/gen/swarm/v1/ReadFollowLogRequest.js';
 import type { ReadFollowLogResponse } from '../../proto/gen/swarm/v1/ReadFollowLogResponse.js';
 import type { VariableList } from '../../proto/gen/swarm/v1/VariableList.js';
 import type { StackFollow } from '../../proto/types.js';
+
+const LIVE_LINES_SHOWN = 200;
 
 /** Without `stack`, returns those of all stacks. */
 export async function fetchStackFollows(
@@ -13,6 +16,15 @@ export async function fetchStackFollows(
   stack = '',
 ): Promise<StackFollow[]> {
   return (await cluster.listStackFollows({ stack }, call)).follows;
+}
+
+/** Returns the end of the last commit's log, or of the failed fetch. A running deploy's log is not stored yet. */
+export async function fetchFollowLog(access: ClusterAccess<'readFollowLog'>, follow: StackFollow): Promise<string> {
+  const { id: stack, attempt } = follow;
+  const { log } = getFollowDetails(follow);
+  if (log !== '' || !attempt || !isAttemptInProgress(attempt)) return log;
+  const { lines } = await fetchLiveLog(access, { stack, attempt_id: attempt.id, from: 0, tail: LIVE_LINES_SHOWN });
+  return lines.join('\n');
 }
 
 /**

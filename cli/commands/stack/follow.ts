@@ -1,6 +1,6 @@
 /** `swarm stack follow`: makes a stack follow a git branch, shows how far it is, and pauses, resumes or ends that. */
 import { Option } from 'commander';
-import { fetchStackFollows } from '../../../client/stack/follows.js';
+import { fetchFollowLog, fetchStackFollows } from '../../../client/stack/follows.js';
 import { swarmError } from '../../../lib/errors.js';
 import { describeFollowSource, describeFollowState, getFollowDetails } from '../../../model/follow/state.js';
 import { validateStackName } from '../../../model/stack/name.js';
@@ -54,6 +54,9 @@ export const addCommand: AddCommand = (command, app) => {
 The leader polls the branch, and deploys each new commit as "swarm stack deploy --build --prune"
 would. A failed release is rolled back, unless it upgrades an app. Only the newest commit counts,
 and each gets one try. A rollback, restore, stop or edit by hand pauses the following.
+
+With a token that may write commit statuses, GitHub, GitLab, Gitea and Forgejo show the result of
+each commit. While the command waits for a commit, it prints the log of its build.
 
 With a URL, the flags replace all settings. Without one, they change only their own setting.
 With only a stack, the command shows the state, and the deploy key.
@@ -145,9 +148,10 @@ async function stop(app: App, follow: StackFollow): Promise<void> {
   if (follow.deploy_key !== '') app.io.err('Its deploy key is deleted here. Remove it from the repository too.\n');
 }
 
-function printLog({ io }: App, follow: StackFollow): void {
-  const { message, log } = getFollowDetails(follow);
-  const text = log.trimEnd() || message;
+async function printLog(app: App, follow: StackFollow): Promise<void> {
+  const { io } = app;
+  const log = await fetchFollowLog(createClusterContext(app), follow);
+  const text = log.trimEnd() || getFollowDetails(follow).message;
   if (text === '') io.err(`There is no log: ${describeFollowState(follow)}\n`);
   else io.out(`${text}\n`);
 }
