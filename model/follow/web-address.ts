@@ -23,7 +23,7 @@ export function findWebAddress({ url, web_url }: Pick<FollowSpec, 'url' | 'web_u
 const decodePart = (part: string): string =>
   new URLSearchParams(`part=${part.replaceAll('+', '%2B')}`).get('part') ?? '';
 
-/** Returns "" or a URL without a slash at its end. Throws USAGE, which never repeats the URL, since it may have a password. */
+/** Returns "" or a URL without a final slash. Throws USAGE, without the URL, which may have a password. */
 export function normalizeWebUrl({ url, web_url }: Pick<FollowSpec, 'url' | 'web_url'>): string {
   if (web_url.trim() === '') return '';
   const { protocol, host } = parseGitRemote(url);

@@ -15,10 +15,10 @@ import type { AlertChannel } from '../../../proto/types.js';
 import { KeyedLoop } from '../../loops/keyed-loop.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 import type { StoreEventHandlers } from '../../store/watches.js';
-import { listDeployResults, type DeployResult } from './deploy-results.js';
+import { listDeployResults, type DeployAnnouncement } from './deploy-results.js';
 import { planStatusUpdate } from './queue.js';
 
-const listChannelResults = (view: StoreView, { spec }: AlertChannel): DeployResult[] =>
+const listChannelResults = (view: StoreView, { spec }: AlertChannel): DeployAnnouncement[] =>
   spec.deploy_stacks.flatMap((stack) => listDeployResults(view, stack));
 
 /** A new channel is not told of earlier deploys. */
@@ -56,7 +56,7 @@ export class DeployNoticeLoop extends KeyedLoop {
     });
   }
 
-  #createNotice({ rule, labels, title, text }: DeployResult, channelId: string): StoreChange {
+  #createNotice({ rule, labels, title, text }: DeployAnnouncement, channelId: string): StoreChange {
     const { random, clock } = this.options;
     const id = generateId(random);
     const object = makeNotice({

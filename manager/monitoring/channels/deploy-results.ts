@@ -1,4 +1,4 @@
-/** What a channel for deploys is told about a stack. No text has the reason of a failure, which may quote a log. Pure. */
+/** What a channel for deploys is told. No text has the reason of a failure, which may quote a log. Pure. */
 import {
   describeCommitVerdict,
   listCommitVerdicts,
@@ -16,7 +16,7 @@ export const DEPLOY_RULES = {
   cancelled: 'deploy_cancelled',
 } as const;
 
-export interface DeployResult extends Pick<Notice, 'rule' | 'labels' | 'title' | 'text'> {
+export interface DeployAnnouncement extends Pick<Notice, 'rule' | 'labels' | 'title' | 'text'> {
   /** Differs for each result, also for a later one of the same revision. */
   key: string;
 }
@@ -25,7 +25,7 @@ export interface DeployResult extends Pick<Notice, 'rule' | 'labels' | 'title' |
 const LONG_WAITS: readonly (CommitWaitReason | undefined)[] = ['consent', 'paused', 'host', 'operation'];
 
 /** Returns the results that the store still shows: those of revisions, and of commits that have got none. */
-export function listDeployResults(view: StoreView, stack: string): DeployResult[] {
+export function listDeployResults(view: StoreView, stack: string): DeployAnnouncement[] {
   const follow = view.stackFollows.get(stack);
   const commits = (follow ? listCommitVerdicts(follow) : [])
     .filter(
@@ -39,7 +39,7 @@ export function listDeployResults(view: StoreView, stack: string): DeployResult[
   return [...revisions, ...commits.reverse()];
 }
 
-function describeCommit(stack: string, verdict: CommitVerdict): DeployResult {
+function describeCommit(stack: string, verdict: CommitVerdict): DeployAnnouncement {
   const { commit, outcome, waitsFor = '', errorCode, since } = verdict;
   const title = `stack ${stack}: ${describeCommitVerdict(verdict)}${errorCode && ` (${errorCode})`}`;
   return {
@@ -51,7 +51,7 @@ function describeCommit(stack: string, verdict: CommitVerdict): DeployResult {
   };
 }
 
-function describeRevision(revision: StackRevision): DeployResult {
+function describeRevision(revision: StackRevision): DeployAnnouncement {
   const { id, created_at, stack, number, author, commit, cause, restores } = revision;
   const [rule, outcome] = judgeRevision(revision);
   const rollback = restores === 0 ? ', a rollback,' : `, a rollback to revision ${restores},`;

@@ -16,12 +16,15 @@ const clock = new SimClock();
 
 function connect(
   server: MockGitServer,
-  settings: { token?: string; url?: string; web_url?: string; ca?: string } = {},
+  settings: { token?: string; url?: string; web_url?: string; stack?: string; ca?: string } = {},
 ) {
   const path = server instanceof MockGitLab ? 'gitlab/acme/web/shop.git' : 'acme/shop.git';
   const { token = TOKENS.write, url = `${server.origin}/${path}`, web_url = '', ca = server.ca } = settings;
   const spec = { url, web_url, branch: 'main', ca_certificate: ca };
-  const [follow, post] = [makeStackFollow({ id: 'shop', spec, credentials: { token } }), createStatusPoster(clock)];
+  const [follow, post] = [
+    makeStackFollow({ id: settings.stack ?? 'shop', spec, credentials: { token } }),
+    createStatusPoster(clock),
+  ];
   return async (state: CommitStatus['state'], description = 'Text', commit = COMMIT) => {
     const status = { commit, state, description, due_at: '', failures: 0, failure: '' };
     const result = await post(follow, status, new AbortController().signal);
@@ -63,6 +66,21 @@ test('GitLab shows each state, although it refuses to repeat one or to return to
   assert.equal(server.requests.at(-1)?.json['ref'], 'main');
   server.faults.push([409, { message: 'Another update to this commit status is in progress' }]);
   assert.equal((await post('succeeded')).outcome, 'failed');
+});
+
+test('two stacks of one repository have two statuses', async (t) => {
+  for (const Mock of [MockGitHub, MockGitLab]) {
+    const server = await new Mock(clock).listen(t);
+    await connect(server)('succeeded');
+    await connect(server, { stack: 'blog' })('waiting');
+    assert.deepEqual(
+      [...server.shown],
+      [
+        [KEY, 'success: Text'],
+        [`${COMMIT} swarm/blog@main`, 'pending: Text'],
+      ],
+    );
+  }
 });
 
 test('a repository that is reached by SSH gets its statuses at --web-url', async (t) => {

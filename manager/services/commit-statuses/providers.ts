@@ -77,7 +77,7 @@ const gitlab: GitProvider = {
   probePath: '/version',
   recognizes: ({ status, headers, body }) =>
     status === 401 && ('x-gitlab-meta' in headers || /^\{\s*"message"\s*:\s*"401 Unauthorized"/.test(body)),
-  /** A status there is a job, which can neither repeat its state nor return to `pending`. After its end, a new one begins. */
+  /** A status is a job, which can neither repeat its state nor return to `pending`. After its end, another begins. */
   async post({ url, repository }, { commit, state, description, name, branch }, send) {
     const postState = (next: CommitStatus['state']): Promise<GitApiResponse> =>
       send({

@@ -11,6 +11,8 @@ import type { StackFollow } from '../../../proto/types.js';
 import type { StatusPostResult } from './poster.js';
 
 const FIRST_RETRY_MS: Millis = 5_000;
+/** A new commit may at once turn out to wait, and GitLab can show that only by cancelling a running status. */
+const RUNNING_DEBOUNCE_MS: Millis = 1_000;
 
 const STATES: Readonly<Record<CommitOutcome, CommitStatus['state']>> = {
   deploying: 'running',
@@ -49,9 +51,10 @@ export function planQueue(follow: StackFollow, now: Millis): CommitStatusQueue |
   );
   const isRetryRequested = stored !== undefined && stored.checks_requested < follow.checks_requested;
   const statuses = verdicts.slice(0, oldest + 1).map((verdict): CommitStatus => {
+    const state = STATES[verdict.outcome];
     const fresh = {
-      ...{ commit: verdict.commit.id, state: STATES[verdict.outcome], description: describeVerdict(verdict) },
-      ...{ due_at: formatRfc3339(now), failures: 0, failure: '' },
+      ...{ commit: verdict.commit.id, state, description: describeVerdict(verdict) },
+      ...{ due_at: formatRfc3339(now + (state === 'running' ? RUNNING_DEBOUNCE_MS : 0)), failures: 0, failure: '' },
     };
     const old = findStored(fresh.commit);
     return old && isSameStatus(old, fresh) && !(isRetryRequested && old.failures > 0) ? old : fresh;

@@ -70,6 +70,7 @@ test('each commit gets its verdict once, with the revision or the code, and no l
       'v1 succeeded: Is deployed as revision 1',
       'unbuildable failed: Has failed before it changed a service (BUILD_FAILED)',
       'loses-data waiting: Waits for consent (EMPTY_DATA)',
+      'loses-data cancelled: Was superseded by a newer commit',
       'v2 succeeded: Is deployed as revision 2',
     ],
   );
@@ -92,6 +93,24 @@ test('a server that is down stops no deploy, gets a bounded number of tries, and
   await follows.control('resume');
   await world.pass(2_000);
   assert.deepEqual(world.takeTries(), ['v1 succeeded: Is deployed as revision 1']);
+});
+
+test('after an outage, a new leader posts the last verdict of each commit', async () => {
+  const world = await StatusWorld.start(DOWN);
+  await world.follows.push('unbuildable', 'failed');
+  await world.follows.push('v2', 'deployed');
+  await world.pass(2_000);
+  world.takeTries();
+  world.answer = POSTED;
+  await world.changeLeader();
+  await world.pass(600_000);
+  assert.deepEqual(
+    world
+      .takeTries()
+      .map((text) => text.split(':')[0] ?? '')
+      .sort(),
+    ['unbuildable failed', 'v1 succeeded', 'v2 succeeded'],
+  );
 });
 
 test('a token that may only read gets one try for each status', async () => {
