@@ -18,6 +18,7 @@ import { decodeText } from '../../lib/decode-text.js';
 import { swarmError } from '../../lib/errors.js';
 import { toFileError } from '../../lib/files.js';
 import type { CommitDeployJob } from '../../model/follow/job.js';
+import { FILE_LISTINGS } from '../../model/follow/listings.js';
 import { makeStackFollow } from '../../proto/follow-objects.js';
 import type { FollowSpec } from '../../proto/types.js';
 import { liveSwarm } from '../testing/live-swarm.js';
@@ -55,6 +56,8 @@ async function createCheckout(t: TestContext) {
   };
   for (const [path, text] of Object.entries(FILES)) writeFileSync(place(path), text);
   for (const [path, target] of Object.entries(LINKS)) symlinkSync(target, place(path));
+  writeFileSync(join(root, FILE_LISTINGS.index), `160000 ${'1'.repeat(40)} 0\tsite/theme\0`);
+  writeFileSync(join(root, FILE_LISTINGS.lfs), '');
   const opened: string[] = [];
   const open = <Result>(path: string, read: () => Result): Result => {
     try {
@@ -68,7 +71,7 @@ async function createCheckout(t: TestContext) {
     const { spec } = makeStackFollow({ spec: { url: 'git@example.com:shop.git', ...settings } });
     if (compose !== undefined) writeFileSync(join(root, 'checkout', spec.folder, 'compose.yaml'), compose);
     const job: CommitDeployJob = {
-      ...{ stack: 'shop', spec, checkout: join(root, 'checkout'), unfetchedPaths: ['site/theme'], consents },
+      ...{ stack: 'shop', spec, checkout: join(root, 'checkout'), listingsFolder: root, consents },
       commit: { id: 'a'.repeat(40), author: 'Bo', subject: 'A change', is_modified: false },
       buildLimits: { memoryBytes: 1 },
     };

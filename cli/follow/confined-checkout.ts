@@ -2,10 +2,11 @@
  * Keeps the deploy of a followed branch within its checkout. Whoever can push to the branch writes its stack files and
  * its links, and the deploy runs as root on a manager.
  */
-import { existsSync, lstatSync, realpathSync } from 'node:fs';
+import { existsSync, lstatSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { swarmError } from '../../lib/errors.js';
 import type { CommitDeployJob } from '../../model/follow/job.js';
+import { listUnfetchedPaths } from '../../model/follow/listings.js';
 import { isEnvFile } from '../../model/project/manifest.js';
 import type { ServiceBuild } from '../../stackfiles/builds.js';
 import { getSubpath } from '../../stackfiles/project-files/paths.js';
@@ -15,16 +16,20 @@ import { createIgnoreMatcher, readIgnoreFile } from '../build/context-files.js';
 import type { ConfinedCheckout } from '../commands/stack/request.js';
 import { checkBuildSettings, listBuildFiles, listContextFolders } from './build-rules.js';
 
-type CheckoutDescription = Pick<CommitDeployJob, 'checkout' | 'unfetchedPaths' | 'spec' | 'buildLimits'>;
+type CheckoutDescription = Pick<CommitDeployJob, 'checkout' | 'listingsFolder' | 'spec' | 'buildLimits'>;
 
 export class CommitCheckoutGuard implements ConfinedCheckout {
   readonly folder: string;
   readonly io: Io;
   readonly buildLimits: CommitDeployJob['buildLimits'];
   readonly #job: CheckoutDescription;
+  readonly #unfetchedPaths: readonly string[];
 
   constructor(io: Io, job: CheckoutDescription) {
+    const { listingsFolder: listings } = job;
     this.#job = job;
+    this.#unfetchedPaths =
+      listings === undefined ? [] : listUnfetchedPaths((name) => readFileSync(join(listings, name), 'utf8'));
     this.folder = job.checkout;
     this.buildLimits = job.buildLimits;
     const cwd = this.#checkInside(join(job.checkout, job.spec.folder));
@@ -104,7 +109,7 @@ export class CommitCheckoutGuard implements ConfinedCheckout {
    */
   #checkReadable(path: string, isLeftOut?: (inner: string, isFolder: boolean) => boolean): string {
     const real = resolveLinks(this.#checkInside(path));
-    const unfetched = this.#job.unfetchedPaths.find((name) => {
+    const unfetched = this.#unfetchedPaths.find((name) => {
       const other = join(this.folder, name);
       if (!other.startsWith(`${real}/`)) return real === other || real.startsWith(`${other}/`);
       const isFolder = lstatSync(other, { throwIfNoEntry: false })?.isFile() !== true;

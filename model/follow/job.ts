@@ -11,8 +11,8 @@ export interface CommitDeployJob {
   commit: GitCommit;
   /** The real path of the folder with the commit's files. */
   checkout: string;
-  /** The paths in the checkout that lack their content: submodules, and files in Git LFS. */
-  unfetchedPaths: string[];
+  /** Has the `FILE_LISTINGS`, which tell what was not fetched. Unset: everything was. */
+  listingsFolder?: string;
   /** What a user has approved for this commit. */
   consents: string[];
   buildLimits: BuildLimits;

@@ -1,10 +1,8 @@
 /** Turns a fetched commit into files, unless it is too large. Nothing here talks to a server, and only other processes read lists of files. */
 import { mkdir } from 'node:fs/promises';
-import { join } from 'node:path';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { formatBytes } from '../../lib/format.js';
 import { limits } from '../../lib/limits.js';
-import { COMMIT_FILES_FOLDER } from '../../model/follow/folders.js';
 import { FILE_LISTINGS } from '../../model/follow/listings.js';
 import { parseCommit, SHOW_COMMIT_ARGS } from '../../model/revision/commit.js';
 import type { GitCommit } from '../../proto/types.js';
@@ -19,10 +17,12 @@ import {
 /** Keeps the host's settings away from git, such as the filters that a commit's attributes could select. */
 export const GIT_ENV = { GIT_CONFIG_NOSYSTEM: '1', GIT_ATTR_NOSYSTEM: '1', GIT_TERMINAL_PROMPT: '0' };
 
-/** The repository is beside the files, so that no build copies it, which would give each commit new images. */
+/** The repository is apart from the files, so that no build copies it, which would give each commit new images. */
 export interface CheckoutFolders {
   repository: string;
   files: string;
+  /** For `FILE_LISTINGS`. */
+  listings: string;
 }
 
 export interface RepositoryLimits {
@@ -51,15 +51,15 @@ export class LocalRepository {
   readonly #host: ProgramHost;
   readonly #signal: AbortSignal;
 
-  constructor(host: ProgramHost, folder: string, signal: AbortSignal) {
-    this.folders = { repository: join(folder, '.git'), files: join(folder, COMMIT_FILES_FOLDER) };
+  constructor(host: ProgramHost, folders: CheckoutFolders, signal: AbortSignal) {
+    this.folders = folders;
     this.#host = host;
     this.#signal = signal;
   }
 
   /** `head` tells which hash function the server uses. */
   async create(head: string): Promise<void> {
-    await mkdir(this.folders.files, { recursive: true });
+    await mkdir(this.folders.repository, { recursive: true });
     // Git before 2.29 has no option for that, and the default changes with Git 3.0.
     const env = { GIT_DEFAULT_HASH: head.length === SHA256_ID_LENGTH ? 'sha256' : 'sha1' };
     await this.#run(['git', 'init', '--quiet', '--template='], env);
@@ -70,7 +70,7 @@ export class LocalRepository {
     await this.#checkSize(size);
     const commit = parseCommit(await this.#run(['git', ...SHOW_COMMIT_ARGS, 'FETCH_HEAD', '--']));
     if (!commit) throw swarmError('GIT_COMMIT_REFUSED', { why: 'the head of the branch is no commit' });
-    await this.#run(['sh', '-c', CHECKOUT_SCRIPT, 'sh', commit.id, this.folders.repository]);
+    await this.#run(['sh', '-c', CHECKOUT_SCRIPT, 'sh', commit.id, this.folders.listings]);
     return commit;
   }
 
@@ -83,10 +83,11 @@ export class LocalRepository {
   }
 
   async #run(argv: readonly string[], env: Readonly<Record<string, string>> = {}): Promise<string> {
-    const { repository, files } = this.folders;
+    const { repository, files, listings } = this.folders;
     const result = await runProgram(this.#host, argv, {
       cwd: files,
-      env: { ...GIT_ENV, HOME: repository, GIT_DIR: repository, GIT_WORK_TREE: files, ...env },
+      // The index describes one checkout, and the repository outlasts that.
+      env: { ...GIT_ENV, HOME: repository, GIT_DIR: repository, GIT_WORK_TREE: files, GIT_INDEX_FILE: `${listings}/index`, ...env },
       timeout: limits.follow_fetch_ms,
       signal: this.#signal,
     });

@@ -1,6 +1,6 @@
 /** Asks a repository's server with git. Credentials are in files only while git runs, and never in its arguments. */
 import { hash } from 'node:crypto';
-import { readdir, stat, writeFile } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Millis } from '../../lib/clock.js';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
@@ -8,6 +8,7 @@ import { limits } from '../../lib/limits.js';
 import { computeKeyFingerprint, findTokenUser, parseGitRemote } from '../../model/follow/remote.js';
 import type { StackFollow } from '../../proto/types.js';
 import { createTooLargeError, GIT_ENV, type CheckoutFolders } from './checkout.js';
+import { listPackSizes } from './kept-repositories.js';
 import {
   createMissingProgramError,
   describeFailure,
@@ -71,12 +72,12 @@ export class RemoteBranch {
     const args = [
       ...[`--git-dir=${repository}`, '-c', 'fetch.unpackLimit=1', '-c', 'gc.auto=0', '-c', 'maintenance.auto=false'],
       ...['fetch', '--quiet', '--depth=1', '--no-tags', '--no-recurse-submodules', '--', this.#follow.spec.url],
-      getBranchRef(this.#follow),
+      // Git tells the server only of the commits that a ref names.
+      `+${getBranchRef(this.#follow)}:refs/followed`,
     ];
     const result = await this.#runGit(args, { timeout: limits.follow_fetch_ms, fileBytesMax: bytesMax });
     if (result.code === 0) return;
-    const packs = join(repository, 'objects/pack');
-    const sizes = await Promise.all((await readdir(packs)).map(async (name) => (await stat(join(packs, name))).size));
+    const sizes = await listPackSizes(repository);
     throw sizes.some((size) => size >= bytesMax) ? createTooLargeError(bytesMax) : this.#explain(result);
   }
 

@@ -19,7 +19,6 @@ import { SystemClock } from '../../lib/clock.js';
 import { silentLog } from '../../lib/log.js';
 import { listUnfetchedPaths } from '../../model/follow/listings.js';
 import { makeStackFollow } from '../../proto/follow-objects.js';
-import { LocalRepository } from './checkout.js';
 import { HostFollowRunner } from './runner.js';
 
 const { signal } = new AbortController();
@@ -68,7 +67,7 @@ function createRepository(t: TestContext, branch = 'main', repositoryLimits = LI
     git('commit', '-q', '-m', subject);
   };
   const checkOut = async () => runner.checkOut(follow, await runner.findHead(follow, signal), signal);
-  return { root, git, commit, checkOut, install, runner, follow, host, files: join(checkouts, 'shop/checkout') };
+  return { root, git, commit, checkOut, install, runner, follow, files: join(checkouts, 'shop/checkout') };
 }
 
 test('a checkout has only the files of the commit, for all users, and its texts stay text', async (t) => {
@@ -86,7 +85,7 @@ test('a checkout has only the files of the commit, for all users, and its texts 
   assert.deepEqual([readdirSync(files), readFileSync(join(files, 'index.html'), 'utf8')], [['index.html'], 'hello']);
   assert.equal(statSync(join(files, 'index.html')).mode & 0o777, 0o644);
   await checkout.remove();
-  assert.deepEqual([readdirSync(join(root, 'checkouts')), readdirSync(join(root, 'run'))], [[], []]);
+  assert.deepEqual([readdirSync(join(root, 'checkouts'), { recursive: true }), readdirSync(join(root, 'run'))], [['.repositories'], []]);
 });
 
 test('a longer name that ends with that of the branch is another branch', async (t) => {
@@ -109,15 +108,12 @@ for (const [name, files, message] of [
   });
 
 test('submodules and files in Git LFS are named as not fetched', async (t) => {
-  const { root, git, commit, host } = createRepository(t);
+  const { git, commit, checkOut, files } = createRepository(t);
   commit({ '.gitattributes': '*.png filter=lfs', 'my logo.png': 'a pointer' });
   git('update-index', '--add', '--cacheinfo', `160000,${'1'.repeat(40)},theme`);
   git('commit', '-q', '-m', 'Add a theme');
-  const local = new LocalRepository(host, join(root, 'local'), signal);
-  await local.create('');
-  git(`--git-dir=${local.folders.repository}`, 'fetch', '-q', '.', 'main');
-  await local.checkOut(LIMITS);
-  const read = (name: string): string => readFileSync(join(local.folders.repository, name), 'utf8');
+  await checkOut();
+  const read = (name: string): string => readFileSync(join(files, '..', name), 'utf8');
   assert.deepEqual(listUnfetchedPaths(read), ['theme', 'my logo.png']);
 });
 
@@ -133,6 +129,40 @@ test("the daemon's own work for a checkout does not grow with the number of file
     return requests;
   };
   assert.equal(await countRequests(500), await countRequests(1));
+});
+
+test('a fetch downloads only what has changed, until the stack is no longer followed', async (t) => {
+  const { root, git, commit, checkOut, install, runner, follow, files } = createRepository(t);
+  install('ssh', `for last; do :; done; unset GIT_DIR; sh -c "$last" | tee ${root}/sent`);
+  const isDownloadedWhole = async (): Promise<boolean> => {
+    const checkout = await checkOut();
+    assert.deepEqual(readdirSync(files), git('ls-files').trim().split('\n'));
+    assert.equal(checkout.commit.id, git('rev-parse', 'HEAD').trim());
+    await checkout.remove();
+    return statSync(join(root, 'sent')).size > 40_000;
+  };
+  await runner.keepRepositories(new Set(['shop']));
+  commit({ photo: randomBytes(40_000) });
+  assert.equal(await isDownloadedWhole(), true);
+  commit({ page: 'hello' });
+  assert.deepEqual([await isDownloadedWhole(), await isDownloadedWhole()], [false, false]);
+  git('reset', '-q', '--hard', 'HEAD~');
+  commit({ other: 'after a force push' });
+  assert.equal(await isDownloadedWhole(), false);
+  follow.spec.url = follow.spec.url.replace('server', 'other');
+  assert.equal(await isDownloadedWhole(), true);
+  const listKept = (): string[] => readdirSync(join(root, 'checkouts/.repositories'));
+  assert.deepEqual(listKept(), ['shop']);
+  await runner.keepRepositories(new Set());
+  assert.deepEqual(listKept(), []);
+});
+
+test('the repositories that are kept share one limit, and the last one used stays', async (t) => {
+  const { root, commit, checkOut, runner, follow } = createRepository(t);
+  commit({ photo: randomBytes(0.4 * LIMITS.bytesMax) });
+  await runner.keepRepositories(new Set(['a', 'b', 'c']));
+  for (follow.id of ['a', 'b', 'a', 'c']) await checkOut();
+  assert.deepEqual(readdirSync(join(root, 'checkouts/.repositories')), ['a', 'c']);
 });
 
 test('a poll by SSH downloads no pull requests and no tags', async (t) => {

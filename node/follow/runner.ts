@@ -1,5 +1,5 @@
 /** Does the work on this host for the leader's loop that follows git branches (manager/services/follows). */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, realpath, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { parseEngineAddress } from '../../engine/client.js';
@@ -10,14 +10,15 @@ import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
 import { LiveLogs } from '../../manager/services/follows/live-logs.js';
 import type { CommitCheckout, DeployKey, FollowRunner } from '../../manager/services/follows/runner.js';
-import { listUnfetchedPaths } from '../../model/follow/listings.js';
+import { COMMIT_FILES_FOLDER } from '../../model/follow/folders.js';
 import { parseGitRemote, type DeployKeyType, type GitRemote } from '../../model/follow/remote.js';
-import type { StackFollow } from '../../proto/types.js';
+import type { GitCommit, StackFollow } from '../../proto/types.js';
 import type { SwarmdOptions } from '../daemon/options.js';
 import { getCheckoutsFolder } from '../state/directory.js';
-import { LocalRepository, type RepositoryLimits } from './checkout.js';
+import { LocalRepository, type CheckoutFolders, type RepositoryLimits } from './checkout.js';
 import { runDeployClient, type DeployClientOptions, type DeployClientApis } from './client.js';
 import { HttpsRefs } from './https-refs.js';
+import { KeptRepositories } from './kept-repositories.js';
 import { removeFolder, runProgram, type ProgramHost } from './programs.js';
 import { getBranchRef, RemoteBranch } from './remote.js';
 import { generateDeployKey, scanHostKeys } from './ssh-keys.js';
@@ -55,10 +56,12 @@ export class HostFollowRunner implements FollowRunner {
   readonly liveLogs = new LiveLogs();
   readonly #options: HostFollowRunnerOptions;
   readonly #httpsRefs: HttpsRefs;
+  readonly #repositories: KeptRepositories;
 
   constructor(options: HostFollowRunnerOptions) {
     this.#options = options;
     this.#httpsRefs = new HttpsRefs(options.clock, options.systemCaFiles);
+    this.#repositories = new KeptRepositories(options.repositoryLimits.bytesMax, (folder) => this.#remove(folder));
   }
 
   /** Removes the credentials and checkouts that a killed daemon has left. */
@@ -84,6 +87,10 @@ export class HostFollowRunner implements FollowRunner {
     return head;
   }
 
+  keepRepositories(stacks: ReadonlySet<string>): Promise<void> {
+    return this.#repositories.keepOnly(stacks);
+  }
+
   /** A stack's checkout has the same path each time, since its files may put that path into a service. */
   async checkOut(follow: StackFollow, head: string, signal: AbortSignal): Promise<CommitCheckout> {
     const options = this.#options;
@@ -93,16 +100,14 @@ export class HostFollowRunner implements FollowRunner {
     const remove = (): Promise<void> => this.#remove(folder);
     if (existsSync(folder)) await removeFolder(options, folder);
     try {
-      const repository = new LocalRepository(options, folder, signal);
-      await repository.create(head);
-      await this.#withPrivateFolder((home) =>
-        new RemoteBranch(options, follow, home, signal).fetch(repository.folders, options.repositoryLimits.bytesMax),
-      );
-      const commit = await repository.checkOut(options.repositoryLimits);
-      const unfetchedPaths = listUnfetchedPaths((name) =>
-        readFileSync(join(repository.folders.repository, name), 'utf8'),
-      );
-      const job = { stack: follow.id, spec: follow.spec, commit, unfetchedPaths, checkout: repository.folders.files };
+      const files = join(folder, COMMIT_FILES_FOLDER);
+      await mkdir(files, { recursive: true });
+      const folders = { repository: join(checkouts, '.repositories', follow.id), files, listings: folder };
+      const fetching = this.#fetchCommit(follow, head, folders, signal);
+      const detecting = this.#detectBuildKit(signal);
+      await Promise.allSettled([fetching, detecting]);
+      const [commit, usesBuildKit] = [await fetching, (await detecting) !== 'none'];
+      const job = { stack: follow.id, spec: follow.spec, commit, checkout: files, listingsFolder: folder };
       const deploy: CommitCheckout['deploy'] = ({ holder, dialBuilder, onBuild, ...settings }, deploySignal) =>
         this.#withPrivateFolder((privateFolder) => {
           const client = {
@@ -117,11 +122,23 @@ export class HostFollowRunner implements FollowRunner {
           };
           return runDeployClient(client, { ...job, ...settings }, deploySignal);
         });
-      return { commit, usesBuildKit: (await this.#detectBuildKit(signal)) !== 'none', deploy, remove };
+      return { commit, usesBuildKit, deploy, remove };
     } catch (error) {
       await remove();
       throw error;
     }
+  }
+
+  #fetchCommit(follow: StackFollow, head: string, folders: CheckoutFolders, signal: AbortSignal): Promise<GitCommit> {
+    const options = this.#options;
+    const repository = new LocalRepository(options, folders, signal);
+    return this.#repositories.use({ follow, folder: folders.repository, head }, async (isNew) => {
+      if (isNew) await repository.create(head);
+      await this.#withPrivateFolder((home) =>
+        new RemoteBranch(options, follow, home, signal).fetch(folders, options.repositoryLimits.bytesMax),
+      );
+      return repository.checkOut(options.repositoryLimits);
+    });
   }
 
   /** As the client will see it: without the plugins of root's home. */

@@ -59,7 +59,7 @@ async function startShop(t: TestContext) {
   const commit = (files: Files, code = 0, settings: Partial<FollowSpec> = {}, consents: string[] = []) => {
     const { spec } = makeStackFollow({ spec: { url: 'git@example.com:shop.git', ...settings } });
     const job: CommitDeployJob = {
-      ...{ stack: 'shop', spec, checkout: cwd, unfetchedPaths: [], consents, buildLimits: { memoryBytes: 1 } },
+      ...{ stack: 'shop', spec, checkout: cwd, consents, buildLimits: { memoryBytes: 1 } },
       commit: { id: 'a'.repeat(40), author: 'Bo', subject: 'A change', is_modified: false },
     };
     return runWith(files, 'deploy-commit --format json', code, {

@@ -27,7 +27,7 @@ export interface PolledHead {
 }
 
 interface BranchPollerOptions extends LoopOptions {
-  runner: Pick<FollowRunner, 'findHead'>;
+  runner: Pick<FollowRunner, 'findHead' | 'keepRepositories'>;
   onHead: (polled: PolledHead) => void;
 }
 
@@ -44,6 +44,7 @@ export class BranchPoller extends KeyedLoop<BranchPollerOptions> {
   override async stop(): Promise<void> {
     await super.stop();
     this.#schedule = new PollSchedule();
+    void this.options.runner.keepRepositories?.(new Set());
   }
   protected enqueueAll(): void {
     this.enqueue(KEY);
@@ -51,12 +52,14 @@ export class BranchPoller extends KeyedLoop<BranchPollerOptions> {
   protected readonly watches: StoreEventHandlers = { stack_follow: () => this.enqueue(KEY) };
 
   protected reconcile(): Promise<void> {
-    const { store, clock } = this.options;
+    const { store, clock, runner } = this.options;
     for (const [stack, started] of this.#running)
       if (isPollObsolete(store.view.stackFollows.get(stack), started)) void this.jobs.cancel(stack);
     const follows = [...store.view.stackFollows.values()];
     this.#schedule.retain(follows);
-    const candidates = follows.filter(({ id, pause }) => pause?.cause !== 'removal' && !this.#running.has(id));
+    const polled = follows.filter(({ pause }) => pause?.cause !== 'removal');
+    void runner.keepRepositories?.(new Set(polled.map(({ id }) => id)));
+    const candidates = polled.filter(({ id }) => !this.#running.has(id));
     if (this.#running.size < limits.follow_polls_max) {
       const time = { now: clock.now(), monotonic: clock.monotonic() };
       const next = this.#schedule.findNext(candidates, time);

@@ -30,6 +30,8 @@ export interface FollowRunner extends SshKeyTools {
    * too.
    */
   checkOut(follow: StackFollow, head: string, signal: AbortSignal): Promise<CommitCheckout>;
+  /** Allows the repositories of these stacks to stay between commits, and removes all others. It never rejects. */
+  keepRepositories?(stacks: ReadonlySet<string>): Promise<void>;
 }
 
 export interface CommitCheckout {

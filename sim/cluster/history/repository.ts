@@ -58,7 +58,7 @@ export class SimulatedRepository implements GitRepository {
           commit,
           usesBuildKit: false,
           deploy: ({ holder, consents, buildLimits }, deploySignal) => {
-            const job = { stack, spec, commit, consents, buildLimits, checkout: CHECKOUT, unfetchedPaths: [] };
+            const job = { stack, spec, commit, consents, buildLimits, checkout: CHECKOUT };
             const call = { caller: { kind: 'user', holder }, author: commit.author, signal: deploySignal } as const;
             return process.receive(this.#deploy(host, process, job, call));
           },
