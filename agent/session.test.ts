@@ -220,6 +220,7 @@ test('session: passes the manager’s other messages to their handlers', async (
       roots: Buffer.alloc(0),
       roots_within: 0,
       may_read: false,
+      shared_folders: [],
     },
   });
   await end();

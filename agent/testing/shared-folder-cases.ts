@@ -47,7 +47,7 @@ async function setUp() {
 
 const read = (...path: string[]): string => fs.readFileSync(join(...path), 'utf8');
 
-test('a pin keeps its folder or file when a link takes the place', async () => {
+void test('a pin keeps its folder or file when a link takes the place', async () => {
   for (const [path, file] of [
     ['share/films', 'file'],
     ['share/films/file', ''],
@@ -63,7 +63,7 @@ test('a pin keeps its folder or file when a link takes the place', async () => {
   }
 });
 
-test('a folder and a link that change places all the time never give the outside', async (t) => {
+void test('a folder and a link that change places all the time never give the outside', async (t) => {
   const { at, mount } = await setUp();
   fs.symlinkSync(at('outside'), at('share/other'));
   const swap = (): void => {
@@ -83,7 +83,7 @@ test('a folder and a link that change places all the time never give the outside
   }
 });
 
-test('missing folders are created only in a writable share, and not behind a link', async () => {
+void test('missing folders are created only in a writable share, and not behind a link', async () => {
   const { at, mount } = await setUp();
   const creating = { bind_options: { create_mountpoint: true } };
   fs.writeFileSync(join(await mount('share/new/deep', creating), 'file'), 'written');
@@ -97,7 +97,7 @@ test('missing folders are created only in a writable share, and not behind a lin
   assert.deepEqual([fs.readdirSync(at('outside')), fs.existsSync(at('share/other'))], [['file'], false]);
 });
 
-test("a read-only pin covers the disks below it, and its end leaves the host's mounts and files", async () => {
+void test("a read-only pin covers the disks below it, and its end leaves the host's mounts and files", async () => {
   const { at, guard, mount } = await setUp();
   mountTmpfs(at('share/disk 2'));
   const source = await mount('share', { read_only: true });
@@ -112,7 +112,7 @@ test("a read-only pin covers the disks below it, and its end leaves the host's m
   assert.deepEqual([read(at('share/disk 2/file')), read(at('share/films/file'))], ['on the disk', 'share/films']);
 });
 
-test('a confined task gets no pipe, and no folder of the engine or of swarmd', async () => {
+void test('a confined task gets no pipe, and no folder of the engine or of swarmd', async () => {
   const { at, mount } = await setUp();
   execFileSync('mkfifo', [at('share/pipe')]);
   await assert.rejects(mount('share/pipe'), /neither a file nor a folder/);
@@ -123,7 +123,7 @@ test('a confined task gets no pipe, and no folder of the engine or of swarmd', a
     await assert.rejects(mount(path), /keeps its own files/);
 });
 
-test("an administrator's task follows links, but none in a shared folder", async () => {
+void test("an administrator's task follows links, but none in a shared folder", async () => {
   const { at, mount, createGuard } = await setUp();
   fs.symlinkSync(at('outside'), at('elsewhere'));
   fs.symlinkSync(at('share'), at('media'));
@@ -137,7 +137,7 @@ test("an administrator's task follows links, but none in a shared folder", async
   assert.deepEqual(restarted.folders, [at('share')]);
 });
 
-test('a confined task reads the time zone only, and makes no device nodes in a shared folder', () => {
+void test('a confined task reads the time zone only, and makes no device nodes in a shared folder', () => {
   const limit = (source: string) => {
     const mounts = [{ type: 'bind' as const, source, target: '/x', bind_options: { create_mountpoint: true } }];
     return limitHostAccess(
