@@ -16,6 +16,7 @@ import {
 import { arePathsNested } from '../../model/directories/directory.js';
 import { findHostFolder } from '../../model/directories/storage.js';
 import { SHARES_LEVEL } from '../../model/features/levels.js';
+import { isRightsRefusal } from '../../model/follow/verdict.js';
 import { isWithin, listHostBinds } from '../../model/host-paths/binds.js';
 import { cleanPath } from '../../model/host-paths/entries.js';
 import { getNodeName } from '../../model/node/name.js';
@@ -62,7 +63,7 @@ export async function shareWithStack(
 }
 
 const isRefused = ({ attempt }: StackFollow): boolean =>
-  attempt?.state === 'failed' && ['UNCONFINED', 'ROUTE_RESERVED'].includes(attempt.error_code);
+  attempt?.state === 'failed' && isRightsRefusal(attempt.error_code);
 
 function computeShares(stack: string, before: string[], added: string[], removed: string[]): string[] {
   const byKey = new Map([...before, ...added].map((share) => [getShareKey(share), share]));

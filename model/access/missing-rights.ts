@@ -18,8 +18,8 @@ export interface MissingRight {
 /** The command names all shares anyway, and must fit into the stored message of a commit. */
 const SHAREABLE_DESCRIBED_MAX = 8;
 
-export const adviseOnShares = (stack: string, shares: readonly string[], what = 'that'): string =>
-  `An administrator can allow ${what} with "${formatShareCommand(stack, minimizeShares(shares))}"`;
+export const adviseOnShares = (stack: string, shares: readonly string[]): string =>
+  `An administrator can allow that with "${formatShareCommand(stack, minimizeShares(shares))}"`;
 
 /** Throws UNCONFINED unless the list is empty. */
 export function checkNoRightMissing(what: string, stack: string, rights: readonly MissingRight[]): void {

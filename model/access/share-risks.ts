@@ -41,7 +41,7 @@ export function findShareRisk(share: string): string | undefined {
   const shared = parsePathShare(share);
   if (shared) return findPathRisk(shared);
   if (share === HOST_NETWORK_SHARE)
-    return "read the hosts' network traffic, and connect to the programs that listen only on localhost";
+    return "read the hosts' network traffic, connect to what listens only on localhost, and with NET_ADMIN change the firewall";
   const name = share.slice(share.indexOf(':') + 1);
   if (share.startsWith('capability:') && !CONTAINED_CAPABILITIES.map(formatCapabilityShare).includes(share))
     return `act on the hosts with the capability ${name}, which may make them root there`;

@@ -57,6 +57,9 @@ export const judgeHeadCommit = (follow: StackFollow): CommitVerdict | undefined 
 export const describeCommitVerdict = ({ commit, summary }: CommitVerdict): string =>
   `commit ${formatCommit(commit)} ${summary}`;
 
+/** Whether the code is that of a refusal which a share may end. */
+export const isRightsRefusal = (code: string): boolean => code === 'UNCONFINED' || code === 'ROUTE_RESERVED';
+
 const WAIT_SUMMARIES: Readonly<Record<Exclude<CommitWaitReason, 'paused'>, string>> = {
   consent: 'waits for consent',
   fetch: 'waits until the branch can be fetched',
@@ -115,6 +118,8 @@ function judgeState(
       return { outcome: 'live_with_warnings', summary: `${summary}, with ${count}` };
     }
     case 'failed':
+      if (revision === 0 && isRightsRefusal(error_code))
+        return { outcome: 'failed', summary: 'needs more than the role deploy allows in this stack' };
       return {
         outcome: 'failed',
         summary: revision === 0 ? 'has failed before it changed a service' : `has failed as revision ${revision}`,
