@@ -15,6 +15,7 @@ import { chapters } from '../chapters.js';
 import { Cluster } from '../cluster.js';
 import { assertShownIn, printedIn } from '../printed.js';
 import { awaitCommit, createPage, fetchFollow, SHOP_FILES, SHOP_PORT } from './followed-shop.js';
+import { followHomelab } from './homelab.js';
 
 const GUIDE = 'git.md';
 const GUIDE_URL = 'git@example.com:acme/shop.git';
@@ -172,4 +173,6 @@ test('a stack follows a branch through pushes, failures and lost leaders, and no
       await until(`${host} has no files of the branch`, async () => (await lab.must(host, ['sh', '-c', find])) === '');
     assert.equal(await visit(), 'version 9');
   });
+
+  await followHomelab(t, cluster, git);
 });
