@@ -16,7 +16,7 @@ import { DeployWorld } from './deploys.js';
 import { serviceOf, whole } from './roles.js';
 
 export const BUILD_MS: Millis = 20_000;
-const FAILED_BUILD_LOG = 'sent 1 MB\rsent 2 MB\r\r\nsyntax error\n';
+const FAILED_BUILD_LOG = 'sent 1 MB\rsent 2 MB\r\r\n\x1b[91msyn\x1b[0mtax \u202eerror\n';
 export const ANA: ClusterCall = { caller: { kind: 'local' }, signal: new AbortController().signal, author: 'ana' };
 
 export const createWebSpec = (tag: string, stack = 'shop'): ServiceSpec =>

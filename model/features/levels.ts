@@ -23,6 +23,8 @@ export const MEMORY_SAVES_LEVEL = 24;
 export const REQUIRED_ENCRYPTION_LEVEL = 24;
 /** From this level on, the rules hold that `swarm upgrade` asks about (cli/hosts/upgrade/questions.ts). */
 export const SAFE_DEFAULTS_LEVEL = 24;
+/** From this level on, a followed stack without `--interval` is stored with the interval 0. */
+export const ADAPTIVE_POLLS_LEVEL = 24;
 /** From this level on, the store has datasets. Until then, the rules compute them from the nodes' write records. */
 export const DATASETS_LEVEL = 24;
 

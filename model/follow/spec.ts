@@ -12,8 +12,6 @@ export const DEFAULT_BRANCH = 'main';
 const NANOS_PER_MILLI = 1e6;
 /** How the command spells the interval 0, with which polls adapt to activity. */
 export const ADAPTIVE_INTERVAL = 'auto';
-/** From this level on, a stack without `--interval` is stored with the interval 0. */
-export const ADAPTIVE_POLLS_LEVEL = 24;
 /** What 0.24.0 stores for a stack without `--interval`. Its leader would take 0 for polls without a pause. */
 export const FORMER_DEFAULT_INTERVAL = 60_000 * NANOS_PER_MILLI;
 

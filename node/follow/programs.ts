@@ -2,7 +2,6 @@
 import { spawn } from 'node:child_process';
 import { hostname } from 'node:os';
 import { resolve as resolvePath } from 'node:path';
-import { stripVTControlCharacters } from 'node:util';
 import { adviseTool, readPackaging, type Tool } from '../../host/distributions.js';
 import type { Clock, Millis } from '../../lib/clock.js';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
@@ -10,6 +9,7 @@ import { limits } from '../../lib/limits.js';
 import { withDefaultOomScore } from '../../lib/oom-score.js';
 import { trySystemCall } from '../../lib/system-errors.js';
 import { keepLastBytes } from '../../lib/truncate.js';
+import { stripControlCharacters } from '../../model/follow/output.js';
 
 export interface ProgramHost {
   clock: Clock;
@@ -117,11 +117,11 @@ export function describeFailure({ exceeded, stderr, code }: LimitedProgramResult
 
 /** Joins the first lines that say something: no rulers, such as GitLab's, and no notes of git or OpenSSH. */
 export function summarizeOutput(output: string): string {
-  const lines = stripVTControlCharacters(output)
+  const lines = stripControlCharacters(output)
     .split(/[\r\n]+/)
     .map((line) =>
       line
-        .replace(/[\p{Cc}\p{Bidi_Control}\s]+/gu, ' ')
+        .replace(/\s+/g, ' ')
         .trim()
         .replace(/^remote: ?/, ''),
     )

@@ -106,6 +106,12 @@ test('a followed branch reaches nothing outside its checkout, and says why it ca
     await refuses('build: out', /a link leads out of the repository/);
     await refuses('image: busybox, volumes: ["/var/lib/private:/out"]', /role deploy/);
     await refuses('image: "busybox:${DOCKER_HOST:?is not set}${PATH:?is not set}"', /is not set/);
+    await git.run('mkdir links; ln -s /var/lib/private/env links/env');
+    const other = "image: busybox, command: sleep 1d, init: true, volumes: ['./links:/links:ro']";
+    await git.push('Mount a link', { 'compose.yaml': `${SHOP_FILES['compose.yaml']}\n  other: { ${other} }` });
+    await expectPage(2);
+    const script = 'readlink /links/env; cat /links/env 2>/dev/null || :';
+    assert.equal(await cluster.swarm('exec', 'shop_other', 'sh', '-c', script), '/var/lib/private/env\n');
     await git.push('Stay inside', SHOP_FILES);
     await expectPage(1);
   });

@@ -8,6 +8,7 @@ import { formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { swarmError, type SwarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { keepLastBytes, truncateToBytes } from '../../../lib/truncate.js';
+import { stripControlCharacters } from '../../../model/follow/output.js';
 import { isCheckRequested } from '../../../model/follow/state.js';
 import { isRevisionInProgress, isSameStack } from '../../../model/revision/stack-history.js';
 import { makeFollowAttempt } from '../../../proto/follow-objects.js';
@@ -22,7 +23,9 @@ const toMessage = (text: string): string => truncateToBytes(text, limits.follow_
 
 /** Keeps of each line what a terminal would show: a progress display overwrites it after each carriage return. */
 function toLog(text: string): string {
-  const lines = text.split('\n').map((line) => line.trimEnd().split('\r').at(-1));
+  const lines = stripControlCharacters(text)
+    .split('\n')
+    .map((line) => line.trimEnd().split('\r').at(-1));
   return keepLastBytes(lines.join('\n'), limits.follow_log_bytes_max);
 }
 

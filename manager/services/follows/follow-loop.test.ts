@@ -33,7 +33,7 @@ test('of the commits that arrive during a build, only the newest is deployed', a
   assert.deepEqual(follows.world.serving, ['web:v1'], 'a force push to an earlier commit');
 });
 
-test('the log has only the last state of a progress line', async () => {
+test('the log has only the last state of a progress line, and no control characters', async () => {
   const follows = await FollowWorld.startDeployed();
   await follows.push('unbuildable', 'failed');
   assert.equal(follows.record.attempt?.log, 'sent 2 MB\nsyntax error\n');

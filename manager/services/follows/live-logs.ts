@@ -1,6 +1,6 @@
 /** The output of the commits that this manager deploys, while they run. It stays in memory, and never enters raft. */
-import { stripVTControlCharacters } from 'node:util';
 import { limits } from '../../../lib/limits.js';
+import { stripControlCharacters } from '../../../model/follow/output.js';
 import type { ReadFollowLogRequest } from '../../../proto/gen/swarm/v1/ReadFollowLogRequest.js';
 import type { ReadFollowLogResponse } from '../../../proto/gen/swarm/v1/ReadFollowLogResponse.js';
 
@@ -36,9 +36,7 @@ class LiveLog {
   }
 
   #endLine(): void {
-    const line = stripVTControlCharacters(this.#unfinished ?? LONG_LINE)
-      .replace(/(?!\t)[\p{Cc}\p{Bidi_Control}]/gu, '')
-      .trimEnd();
+    const line = stripControlCharacters(this.#unfinished ?? LONG_LINE).trimEnd();
     this.lines.push(line);
     this.#length += line.length + 1;
     this.#unfinished = '';

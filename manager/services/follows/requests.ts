@@ -5,6 +5,7 @@ import { swarmError } from '../../../lib/errors.js';
 import { compareNaturally } from '../../../lib/human.js';
 import { limits } from '../../../lib/limits.js';
 import type { ClusterCall } from '../../../model/cluster-api.js';
+import { ADAPTIVE_POLLS_LEVEL } from '../../../model/features/levels.js';
 import {
   chooseDeployKeyType,
   computeKeyFingerprint,
@@ -12,7 +13,7 @@ import {
   parseGitRemote,
   type GitRemote,
 } from '../../../model/follow/remote.js';
-import { ADAPTIVE_POLLS_LEVEL, FORMER_DEFAULT_INTERVAL, normalizeFollowSpec } from '../../../model/follow/spec.js';
+import { FORMER_DEFAULT_INTERVAL, normalizeFollowSpec } from '../../../model/follow/spec.js';
 import { isAttemptInProgress } from '../../../model/follow/state.js';
 import { findWebAddress } from '../../../model/follow/web-address.js';
 import { validateStackName } from '../../../model/stack/name.js';

@@ -5,6 +5,7 @@ import { limits } from '../../../lib/limits.js';
 import type { Log } from '../../../lib/log.js';
 import type { TaskContainerAccess } from '../../../model/cluster-api.js';
 import type { BuildCalls, BuildLimits } from '../../../model/follow/build-calls.js';
+import { stripControlCharacters } from '../../../model/follow/output.js';
 import type { GitCommit, StackFollow } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import type { BackgroundJobs } from '../../loops/background-jobs.js';
@@ -96,7 +97,9 @@ export class FollowRun {
 
   /** Every role reads the outcome. A build gets no sealed variable, but the files of a commit may have the same value. */
   #redact({ log, error, warnings = [], ...outcome }: CommitDeployOutcome): CommitDeployOutcome {
-    const redact = createStackLogRedactor(this.#options.store.view, this.#follow.id);
+    const redactor = createStackLogRedactor(this.#options.store.view, this.#follow.id);
+    // A colour code within a value would hide it from the redactor.
+    const redact = (text: string): string => redactor(stripControlCharacters(text));
     return {
       ...outcome,
       log: redact(log),

@@ -1,5 +1,6 @@
 /** Migrations of stacks that follow a branch. */
-import { ADAPTIVE_POLLS_LEVEL, FORMER_DEFAULT_INTERVAL } from '../../../../model/follow/spec.js';
+import { ADAPTIVE_POLLS_LEVEL } from '../../../../model/features/levels.js';
+import { FORMER_DEFAULT_INTERVAL } from '../../../../model/follow/spec.js';
 import { planRewrites, type Migration } from '../migration.js';
 
 /** 0.24.0 has stored its default like a written `--interval 1m`, so that becomes adaptive too. */
