@@ -1,7 +1,8 @@
 /** The jobs by `swarm`, and by `docker` at our Docker API, on the manager's host. */
 import type { Driver } from './driver.js';
+import type { ShellResult } from './host-shell.js';
 import { MARKER, type Shop } from './shop.js';
-import { MANAGER, WORKER, type ShellResult } from './stage.js';
+import { MANAGER, WORKER } from './stage.js';
 
 export function createCommandDriver(shop: Shop): Required<Driver> {
   const { name, site, stage } = shop;

@@ -1,4 +1,4 @@
-import type { ShellResult } from './stage.js';
+import type { ShellResult } from './host-shell.js';
 
 /** Without `seconds`, the time is that until the promise resolves. */
 export type DriverResult = Partial<ShellResult>;

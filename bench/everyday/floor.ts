@@ -5,8 +5,9 @@
 import { shellWord } from '../../e2e/lab/run.js';
 import { DEFAULT_RESTIC_IMAGE } from '../../model/volume/repository.js';
 import type { Driver } from './driver.js';
+import type { ShellResult } from './host-shell.js';
 import { MARKER, VOLUMES, type Shop } from './shop.js';
-import { HOSTS, MANAGER, WORKER, type ShellResult } from './stage.js';
+import { HOSTS, MANAGER, WORKER } from './stage.js';
 
 const NAMESPACE = 'com.docker.stack.namespace';
 

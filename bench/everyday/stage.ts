@@ -1,6 +1,5 @@
 /** The lab of the benchmark: a manager, and a worker that also has the registry and the git server. */
-import { mkdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { mkdirSync } from 'node:fs';
 import type { ContainerInfo } from 'dockerode';
 import { loadImage } from '../../e2e/images/load.js';
 import { resticImage } from '../../e2e/images/restic.js';
@@ -11,6 +10,8 @@ import type { Lab } from '../../e2e/lab/lab.js';
 import { Registry } from '../../e2e/lab/registry.js';
 import { asSoonAs } from '../../e2e/lab/run.js';
 import { EngineClient } from '../../engine/client.js';
+import { must } from '../../lib/assert.js';
+import { HostShell, type ShellResult } from './host-shell.js';
 
 export const MANAGER = 'h1';
 export const WORKER = 'h2';
@@ -18,24 +19,20 @@ export const HOSTS = [MANAGER, WORKER];
 /** The app's first image, and one for each upgrade. */
 const IMAGE_VERSIONS = [1, 2, 3];
 
-export interface ShellResult {
-  output: string;
-  /** Measured in the host, since entering a host takes longer than a quick command. */
-  seconds: number;
-}
-
 export class Stage {
   readonly lab: Lab;
   /** A folder that all hosts and the benchmark share. */
   readonly home: string;
   readonly #registry: Registry;
   readonly #engines: Map<string, EngineApi>;
+  readonly #shells: Map<string, HostShell>;
   #git: Promise<LabGitServer> | undefined;
 
   private constructor(lab: Lab, home: string, registry: Registry) {
     this.lab = lab;
     this.home = home;
     this.#registry = registry;
+    this.#shells = new Map(HOSTS.map((host) => [host, new HostShell(lab, host, home)]));
     this.#engines = new Map(HOSTS.map((host) => [host, new EngineApi(lab.engineSocket(host))]));
   }
 
@@ -74,11 +71,8 @@ export class Stage {
   }
 
   /** Runs a script of bash in `home`, which must succeed. */
-  async shell(host: string, script: string): Promise<ShellResult> {
-    const timed = `cd ${this.home}; since=$EPOCHREALTIME\n{ ${script}\n} >output.${host}; echo "$since $EPOCHREALTIME"`;
-    const times = await this.lab.must(host, ['bash', '-eo', 'pipefail', '-c', timed], { env: { LC_ALL: 'C' } });
-    const [since = NaN, until = NaN] = times.split(' ').map(Number);
-    return { output: readFileSync(join(this.home, `output.${host}`), 'latin1'), seconds: until - since };
+  shell(host: string, script: string): Promise<ShellResult> {
+    return must(this.#shells.get(host), host).run(script);
   }
 
   async setAvailability(host: string, availability: 'active' | 'pause'): Promise<void> {
