@@ -84,7 +84,9 @@ export async function checkPlan(
   planned: PlannedDeploy,
   options: DeployOptions,
 ): Promise<{ warnings: readonly string[]; downtimes: readonly ServiceDowntime[]; notes: readonly string[] }> {
-  if (!planned.unchanged && planned.plan.restores === undefined) checkNetworksInternal(planned);
+  // There is nothing to refuse, and its warnings would not be news.
+  if (planned.unchanged) return { warnings: [], downtimes: [], notes: [] };
+  if (planned.plan.restores === undefined) checkNetworksInternal(planned);
   const {
     warnings,
     downtimes = [],
