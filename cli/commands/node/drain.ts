@@ -162,7 +162,7 @@ export async function waitForDrain(
     return { done: false, lines };
   };
   /** 'late' means that `deadline` has passed. */
-  const outcome = await poll(app, chooseDisplay(app, {}), check, { deadline });
+  const outcome = await poll(app, chooseDisplay(app, {}), check, { deadline, isEager: true });
   if (outcome === 'done') return exitCodes.done;
   if (outcome === 'late')
     throw swarmError('DRAIN_ENDED', { ref, why: 'its deadline has passed', left: remainingTasks.length });

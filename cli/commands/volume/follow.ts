@@ -88,7 +88,9 @@ export async function followVolumeOperations(
     );
     return { done: running.length === 0, lines };
   };
-  const outcome = flags.detach ? 'done' : await poll(app, chooseDisplay(app, flags), check, { pause: 250 });
+  const outcome = flags.detach
+    ? 'done'
+    : await poll(app, chooseDisplay(app, flags), check, { pause: 250, isEager: true });
   let code: ExitCode = exitCodes.done;
   for (const { ref, label, operation, backups, isRunning } of trackers) {
     app.result.add({ volume: ref, ...toOperationFields(operation), ...getDataLocationFields(operation, backups) });
