@@ -36,7 +36,7 @@ export function createCommandDriver(shop: Shop): Required<Driver> {
     drain: () => swarm(`node update --availability drain --wait ${WORKER}`),
     async remove() {
       if (shop.siteVersion > 0) await swarm(`stack follow ${site} --stop; swarm stack rm --detach=false ${site}`);
-      return swarm(`stack rm --detach=false ${name}`);
+      return swarm(`stack rm --volumes --yes ${name}`);
     },
   };
 }

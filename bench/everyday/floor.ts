@@ -1,6 +1,7 @@
 /**
  * The floors: the same results by the engine, restic and git alone. Nothing is checked, recorded or kept available, and
- * containers start all at once. restic runs in a container, with one repository in a folder for both volumes.
+ * containers start all at once, in a bridge network of their stack. restic runs in a container, with one repository for
+ * both volumes.
  */
 import { shellWord } from '../../e2e/lab/run.js';
 import { DEFAULT_RESTIC_IMAGE } from '../../model/volume/repository.js';
@@ -24,14 +25,14 @@ export function createFloorDriver(shop: Shop): Required<Driver> {
     const flags = Object.entries({ ...labels, [NAMESPACE]: stack }).map(([key, value]) => `-l ${key}=${value}`);
     const extras = { web: '-p 80', app: mount(stack) }[service] ?? '';
     const words = command.map(shellWord).join(' ');
-    return `docker run -d --init --name ${stack}_${service}.${slot} ${flags.join(' ')} ${extras} ${image} ${words}`;
+    return `docker run -d --init --name ${stack}_${service}.${slot} --network ${stack} ${flags.join(' ')} ${extras} ${image} ${words}`;
   };
   const stop = (container: string): string => `docker stop ${container}; docker rm ${container}`;
   const replace = (service: string): string => `${stop(`${name}_${service}.1`)}; ${start(service)}`;
   const listIds = (stack: string): string => `docker ps -aq -f label=${NAMESPACE}=${stack}`;
   const removeAll = (stack: string): string => `${listIds(stack)} | xargs -r docker rm -f`;
   const startAll = (stack: string): string =>
-    together([...inputs.services, 'app'].map((service) => start(service, { stack })));
+    `docker network create ${stack}; ${together([...inputs.services, 'app'].map((service) => start(service, { stack })))}`;
   const listAddedSlots = (): number[] => Array.from({ length: shop.webReplicas - 1 }, (_, index) => index + 2);
   const startAdded = (): string[] => listAddedSlots().map((slot) => start('web', { slot }));
   const restic = (args: string, stack = name): string =>
@@ -73,7 +74,7 @@ export function createFloorDriver(shop: Shop): Required<Driver> {
         ),
         await stage.shell(
           MANAGER,
-          `${VOLUMES.map((volume) => `docker volume create ${name}_${volume}`).join('; ')}
+          `docker network create ${name}; ${VOLUMES.map((volume) => `docker volume create ${name}_${volume}`).join('; ')}
           tar -xf moved.tar -C /var/lib/docker/volumes; sync -f /var/lib/docker/volumes; ${start('app')}`,
         ),
       ),
