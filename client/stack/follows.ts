@@ -1,5 +1,5 @@
 /** Reads which git branches stacks follow, and what a user's change means for that. */
-import { SwarmError } from '../../lib/errors.js';
+import { hasCode, SwarmError } from '../../lib/errors.js';
 import type { ClusterAccess } from '../../model/cluster-access.js';
 import { getFollowDetails, isAttemptInProgress } from '../../model/follow/state.js';
 import { judgeHeadCommit } from '../../model/follow/verdict.js';
@@ -43,20 +43,28 @@ export function fetchLiveLog(
 
 /**
  * Keys such as `image` and `x-route` get a plain variable only from a deploy of the files. So after a change of one,
- * this has a followed stack's branch deployed, or else somebody's next push would apply it. Returns the record, with a
- * pending check if it has asked for one. Returns undefined if the change needs no deploy from a branch.
+ * this has a followed stack's branch deployed, or else somebody's next push would apply it. Returns the record after
+ * that request, or a sentence on why there was none. Returns undefined if the change needs no deploy from a branch.
  */
 export async function deployPlainVariables(
   access: ClusterAccess<'listStackFollows' | 'controlStackFollow'>,
   stack: string,
   { before, stored }: { before: VariableList; stored: VariableList },
-): Promise<{ follow: StackFollow; isRequested: boolean } | undefined> {
+): Promise<{ requested: StackFollow } | { delay: string } | undefined> {
   if (formatPlainValues(before) === formatPlainValues(stored)) return undefined;
   const [follow] = await fetchStackFollows(access, stack);
   if (!follow) return undefined;
-  if (follow.pause || hasReleaseFailed(follow)) return { follow, isRequested: false };
-  const request = { stack, action: 'check', commit: '' } as const;
-  return { follow: await access.cluster.controlStackFollow(request, access.call), isRequested: true };
+  const describeDelay = (why: string, flag: string): { delay: string } => ({
+    delay: `keys such as "image" and "x-route" get the change only with the next commit that is deployed, since ${why}. To deploy it now: swarm stack follow ${stack} ${flag}`,
+  });
+  if (follow.pause) return describeDelay('deploys are paused', '--resume');
+  if (hasReleaseFailed(follow)) return describeDelay('the last one has failed', '--now');
+  try {
+    return { requested: await access.cluster.controlStackFollow({ stack, action: 'check', commit: '' }, access.call) };
+  } catch (error) {
+    if (!hasCode(error, 'ACCESS_REFUSED')) throw error;
+    return describeDelay('only an administrator may deploy this branch', '--now');
+  }
 }
 
 const formatPlainValues = ({ variables }: VariableList): string =>
@@ -67,7 +75,3 @@ function hasReleaseFailed(follow: StackFollow): boolean {
   const verdict = judgeHeadCommit(follow);
   return verdict?.outcome === 'failed' && (verdict.revision > 0 || verdict.errorCode === 'FOLLOW_RELEASE_FAILED');
 }
-
-/** For a change of plain variables whose deploy `deployPlainVariables` has not requested. */
-export const describeUndeployedVariables = ({ id, pause }: StackFollow): string =>
-  `keys such as "image" and "x-route" get the change only with the next commit that is deployed, since ${pause ? 'deploys are paused' : 'the last one has failed'}. To deploy it now: swarm stack follow ${id} ${pause ? '--resume' : '--now'}`;

@@ -8,7 +8,7 @@ import { limits } from '../../../lib/limits.js';
 import { parseVariableName } from '../../../model/variables/names.js';
 import type { VariableSetting } from '../../../proto/types.js';
 import type { VariableList } from '../../../proto/gen/swarm/v1/VariableList.js';
-import { deployPlainVariables, describeUndeployedVariables } from '../../../client/stack/follows.js';
+import { deployPlainVariables } from '../../../client/stack/follows.js';
 import { commitVariables, previewVariables, type VariablesRequest } from '../../../client/stack/change-variables.js';
 import type { WebUiCallContext } from '../context.js';
 import { nameSchema } from '../call-handler.js';
@@ -110,9 +110,7 @@ async function prepareVariableChange(
       const deploy = await deployPlainVariables(context, request.stack, { ...lists, stored: committed.stored });
       if (!deploy) return { text };
       return {
-        text: deploy.isRequested
-          ? `${text}, and its branch is deployed with it`
-          : `${text}, but ${describeUndeployedVariables(deploy.follow)}`,
+        text: 'delay' in deploy ? `${text}, but ${deploy.delay}` : `${text}, and its branch is deployed with it`,
       };
     },
   };

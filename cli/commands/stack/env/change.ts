@@ -5,14 +5,11 @@
  */
 import type { Command } from 'commander';
 import { formatShortList } from '../../../../lib/short-list.js';
+import { judgeHeadCommit } from '../../../../model/follow/verdict.js';
 import { STACK_LABEL } from '../../../../model/labels.js';
 import { commitVariables, previewVariables, type VariablesRequest } from '../../../../client/stack/change-variables.js';
 import { checkPlan } from '../../../../client/stack/deploy.js';
-import {
-  deployPlainVariables,
-  describeUndeployedVariables,
-  fetchStackFollows,
-} from '../../../../client/stack/follows.js';
+import { deployPlainVariables, fetchStackFollows } from '../../../../client/stack/follows.js';
 import { createWarning } from '../../../../model/warnings/warning.js';
 import type { VariableList } from '../../../../proto/gen/swarm/v1/VariableList.js';
 import type { App } from '../../../app.js';
@@ -109,9 +106,15 @@ async function deployFollowedBranch(
 ): Promise<ExitCode> {
   const deploy = await deployPlainVariables(createClusterContext(app), stack, variables);
   if (!deploy) return exitCodes.done;
-  if (!deploy.isRequested)
-    app.warn([createWarning('variable_awaits_commit', describeUndeployedVariables(deploy.follow))]);
-  else if (flags.detach) app.result.add({ status: 'running' });
-  else return waitForCommit(app, deploy.follow);
+  if ('delay' in deploy) {
+    app.warn([createWarning('variable_awaits_commit', deploy.delay)]);
+    return exitCodes.done;
+  }
+  // A head that is not live may fail for another reason, such as the next variable that a script will set.
+  const { requested } = deploy;
+  const wasLive = !requested.fetch_failure && judgeHeadCommit(requested)?.outcome.startsWith('live');
+  if (wasLive && !flags.detach) return waitForCommit(app, requested);
+  app.result.add({ status: 'running' });
+  if (!flags.quiet) app.io.err(`The leader deploys the branch. Use "swarm stack follow ${stack}" to see the result.\n`);
   return exitCodes.done;
 }
