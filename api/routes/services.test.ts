@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
 import { swarmError } from '../../lib/errors.js';
+import { STACK_LABEL } from '../../model/labels.js';
+import { makeStackFollow } from '../../proto/follow-objects.js';
 import { makeCluster, makeService, makeTask } from '../../proto/objects.js';
 import type { ClusterApi } from '../../model/cluster-api.js';
 import { ask, stage } from '../testing/api.js';
@@ -55,6 +57,22 @@ test('update service: a warning explains why the limits for the load apply, and 
     (await post('web/update?version=1', { Name: 'web', Mode: { Replicated: { Replicas } } })).body;
   assert.deepEqual(await update(3), { Warnings: null });
   assert.match(JSON.stringify(await update(9)), /web has 3 replicas: the load decides .* from 1 to 3,/);
+});
+
+test('update service: a warning says that the update has paused the deploys from a branch', async (t) => {
+  const service = makeService({ spec: { name: 'shop_web', labels: { [STACK_LABEL]: 'shop' } } });
+  let follow = makeStackFollow({ id: 'shop', spec: { branch: 'main' } });
+  const post = await client(t, {
+    getService: () => Promise.resolve(service),
+    listStackFollows: () => Promise.resolve({ follows: [follow] }),
+    updateService: () => {
+      follow = makeStackFollow({ ...follow, pause: { cause: 'edit' } });
+      return Promise.resolve(service);
+    },
+  });
+  const update = async () => (await post('shop_web/update?version=1', { Name: 'shop_web' })).body;
+  assert.match(JSON.stringify(await update()), /stack shop now deploys no commits of branch main/);
+  assert.deepEqual(await update(), { Warnings: null });
 });
 
 test('update service: the warnings are those of the swarm command, by the tasks that ran before it', async (t) => {

@@ -50,7 +50,8 @@ const WAIT_ADVICE: Partial<Record<CommitWaitReason, (stack: string) => string>> 
   paused: (stack) => `To deploy it, run "swarm stack follow ${stack} --resume"`,
   host: (stack) =>
     `Bring the host back, and the commit is tried again. "swarm stack follow ${stack} --log" shows how it has failed`,
-  release: (stack) => `Use "swarm stack history ${stack}" to see that rollout`,
+  release: (stack) =>
+    `Use "swarm stack history ${stack}" to see that rollout. "swarm stack follow ${stack} --now" replaces it`,
   builds: () => 'Use "swarm stack follow" to see which stacks build',
   operation: () => 'Wait for its end. Then the commit is deployed',
 };
