@@ -73,6 +73,17 @@ export async function tourFollowedStack(stage: Stage): Promise<void> {
     },
   );
 
+  await stage.step('the log of a build is shown while it runs, with its newest line in view', async () => {
+    const build = `build: {context: ., network: none, dockerfile_inline: "FROM busybox\\nRUN seq 1001 1100; sleep 1h"}`;
+    await push('Build the site', formatFile('two').replace(/image: busybox\n.*/, build));
+    const log = card.getByRole('region', { name: 'Log' });
+    await tab.sees(/1099[^]*1100/, log);
+    await tab.sees('Preparing', card);
+    const isScrolled = () => log.evaluate((element: { scrollTop: number }) => element.scrollTop > 0);
+    await until('the log has scrolled', isScrolled);
+    await tab.check();
+  });
+
   await stage.step('a broken commit shows its log, and a commit that needs consent its question', async () => {
     await push('Break the file', formatFile('two').replace('image:', 'imag:'));
     await tab.sees('Commit failed', card);
