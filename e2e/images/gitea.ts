@@ -8,7 +8,7 @@ export const GITEA_VERSIONS = ['1.25.4', '1.25.5'] as const;
 export const GITEA_USER = { name: 'ana', password: 'a-long-password' };
 
 /** Gitea's default hash of passwords would make each request with a login expensive. */
-const SETTINGS = `I_AM_BEING_UNSAFE_RUNNING_AS_ROOT = true
+export const GITEA_SETTINGS = `I_AM_BEING_UNSAFE_RUNNING_AS_ROOT = true
 [server]
 DISABLE_SSH = true
 OFFLINE_MODE = true
@@ -56,7 +56,7 @@ async function createBaseLayer(): Promise<Layer> {
   return layerOf([
     ...(await base()),
     ...(await programs({ 'usr/bin/git': '/usr/bin/git' })),
-    text('etc/app.ini', SETTINGS),
+    text('etc/app.ini', GITEA_SETTINGS),
     text('entrypoint.sh', ENTRYPOINT, 0o755),
   ]);
 }

@@ -7,7 +7,7 @@ import { LabSsh } from './ssh.js';
 const FOLDER = '/var/lib/git';
 const AUTHORIZED_KEYS = `${FOLDER}/authorized_keys`;
 const HTTPS_PORT = 8443;
-const GIT_ENV = {
+export const GIT_ENV = {
   HOME: FOLDER,
   GIT_CONFIG_NOSYSTEM: '1',
   ...{ GIT_AUTHOR_NAME: 'Ana', GIT_AUTHOR_EMAIL: 'ana@example.com' },

@@ -14,6 +14,7 @@ import { available } from '../available.js';
 import { chapters } from '../chapters.js';
 import { Cluster } from '../cluster.js';
 import { assertShownIn, printedIn } from '../printed.js';
+import { tellAnswers } from './follow-answers.js';
 import { awaitCommit, createPage, fetchFollow, SHOP_FILES, SHOP_PORT } from './followed-shop.js';
 import { followHomelab } from './homelab.js';
 
@@ -174,5 +175,6 @@ test('a stack follows a branch through pushes, failures and lost leaders, and no
     assert.equal(await visit(), 'version 9');
   });
 
+  await t.test('each push to Gitea gets an answer', (inner) => tellAnswers(inner, cluster, MANAGERS, 'h4'));
   await followHomelab(t, cluster, git);
 });
