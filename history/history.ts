@@ -97,6 +97,26 @@ export interface StatusReport {
   readonly risks: readonly VolumeRisk[];
 }
 
+export interface PushRecord {
+  readonly at: Millis;
+  readonly commit: string;
+}
+
+/** What `stack follow --format json` has said about the main stack, at some time between `at` and `end`. */
+export interface FollowReport {
+  readonly at: Millis;
+  readonly end: Millis;
+  /** The cause of the pause. */
+  readonly pause?: string | undefined;
+  /** The head first. */
+  readonly commits: readonly {
+    id: string;
+    outcome: string;
+    waitsFor?: string | undefined;
+    revision?: number | undefined;
+  }[];
+}
+
 export interface History {
   readonly start: Millis;
   readonly hosts: readonly string[];
@@ -111,6 +131,9 @@ export interface History {
   readonly absences: readonly Absence[];
   /** Oldest first. */
   readonly reports: readonly StatusReport[];
+  /** Both are oldest first, and unset in a history without a repository. */
+  readonly pushes?: readonly PushRecord[];
+  readonly followReports?: readonly FollowReport[];
   readonly runs: readonly ContainerRun[];
   /** From the end of the last fault until the last calls, which are a read and a check at each node. */
   readonly recovery: Interval;

@@ -64,7 +64,7 @@ export async function playPlan(
     if (errors.length > 0) throw errors[0];
   };
 
-  const monitor = new Monitor(backend, HOME);
+  const monitor = new Monitor(backend, HOME, () => operator.pushes.length > 0);
   const observers = Promise.all([clients.run(), monitor.run()]);
   try {
     await operator.deploy(MAIN_STACK, '', { timeout: START_TIMEOUT });
@@ -99,6 +99,7 @@ export async function playPlan(
       faults: [...faults, ...losses.map((loss) => ({ ...loss, end: clock.now() }))],
       absences,
       reports: monitor.reports.toSorted((a, b) => a.at - b.at),
+      ...(backend.repository && { pushes: operator.pushes, followReports: monitor.followReports }),
       runs,
       recovery,
     };

@@ -5,6 +5,7 @@ import { checkBackups, checkSuspectBackups } from './backups.js';
 import { checkPromisedBackups } from './default-backups.js';
 import { checkDurability, checkReads } from './durability.js';
 import { checkHarmlessCommands } from './effects.js';
+import { checkPushes } from './pushes.js';
 import { checkQuestions } from './questions.js';
 import { checkFailovers, checkFirstDeploy, checkRecovery, checkRollbacks } from './recovery.js';
 import { checkRehearsals } from './rehearsals.js';
@@ -23,6 +24,7 @@ const HISTORY_CHECKS = [
   checkPromisedBackups,
   checkRehearsals,
   checkOffers,
+  checkPushes,
 ];
 const SITE_CHECKS = [
   checkDurability,

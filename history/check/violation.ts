@@ -40,5 +40,5 @@ export type Violation = Base &
     | { readonly rule: 'separated volume'; readonly directories: readonly string[] }
     | { readonly rule: 'unannounced failures'; readonly site: Site; readonly calls: readonly CallRecord[] }
     | { readonly rule: 'failed rollback' | 'no recovery'; readonly site: Site; readonly output: string }
-    | { readonly rule: 'useless rehearsal' | 'copy left' | 'refused project' | 'unexpected error' }
+    | { readonly rule: 'useless rehearsal' | 'copy left' | 'silent push' | 'refused project' | 'unexpected error' }
   );

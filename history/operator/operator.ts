@@ -4,7 +4,14 @@ import { sleep, SECOND, type Millis } from '../../lib/clock.js';
 import type { Dice } from '../../sim/dice.js';
 import { BACKUP_TARGET, type Backend, type CommitDeploy, type Topology } from '../backend.js';
 import { Clients } from '../clients.js';
-import { getOutput, type Absence, type CommandRecord, type EditRecord, type Intent } from '../history.js';
+import {
+  getOutput,
+  type Absence,
+  type CommandRecord,
+  type EditRecord,
+  type PushRecord,
+  type Intent,
+} from '../history.js';
 import type { Edit, EditName } from '../project/edits.js';
 import { listStorage, type Project } from '../project/project.js';
 import {
@@ -82,6 +89,7 @@ export class Operator {
   readonly lostHosts = new Set<string>();
   /** The anonymous volumes that `swarm volume ls` shows for the main stack. */
   anonymousVolumes: readonly string[] = [];
+  readonly pushes: PushRecord[] = [];
   /** The stack file of each commit. */
   readonly #commits = new Map<string, string | undefined>();
   readonly #commitRecords = new Map<CommitDeploy, CommandRecord>();
@@ -150,6 +158,7 @@ export class Operator {
   /** Pushes the files, and returns the id of the commit. */
   commit(files: Readonly<Record<string, string>>): string {
     const id = must(this.backend.repository, 'a repository').push(files);
+    this.pushes.push({ at: this.backend.clock.now(), commit: id });
     this.#commits.set(id, files[STACK_FILE]);
     this.#trace(`git push: ${id.slice(0, 7)}`);
     return id;

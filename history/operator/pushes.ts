@@ -10,6 +10,8 @@ import { COMMAND_TIMEOUT, type DeployOptions, type Operator } from './operator.j
 
 const FOLLOW = `stack follow ${MAIN_STACK}`;
 const POLL: Millis = SECOND;
+/** Long enough for the checker to miss the answer to a push during a pause. */
+const PAUSE_OVERLOOKED: Millis = 80 * SECOND;
 
 interface PushOptions extends Pick<DeployOptions, 'accepts' | 'expects'> {
   /** Otherwise the operator asks for a poll at once. */
@@ -39,18 +41,25 @@ export async function push(operator: Operator, options: PushOptions = {}): Promi
   const [requestedAt, commit] = [clock.now(), operator.commit(files)];
   const findDeploy = (): CommandRecord | undefined => operator.commands.findLast((each) => each.commit?.id === commit);
 
+  let resumedAt = requestedAt;
   const state = await operator.run(FOLLOW);
   // The projects have host folders and options of volumes, which the role `deploy` may not use.
   if (state.outcome !== 'ok')
     await operator.run(`${FOLLOW} ${must(repository, 'a repository').url} --role admin --interval 10s`);
-  else if (getOutput(state).includes('--resume')) await operator.run(`${FOLLOW} --resume`);
-  else if (!waitsForPoll) await operator.run(`${FOLLOW} --now`);
-  while (clock.now() < requestedAt + COMMAND_TIMEOUT && findDeploy()?.commit?.hasEnded !== true) {
+  else if (getOutput(state).includes('--resume')) {
+    if (waitsForPoll) await sleep(clock, PAUSE_OVERLOOKED);
+    resumedAt = clock.now();
+    await operator.run(`${FOLLOW} --resume`);
+  } else if (!waitsForPoll) await operator.run(`${FOLLOW} --now`);
+  while (clock.now() < resumedAt + COMMAND_TIMEOUT && findDeploy()?.commit?.hasEnded !== true) {
     await sleep(clock, POLL);
     operator.noteCommitDeploys();
   }
   // The command ends a moment before the leader stores its result.
   await sleep(clock, POLL);
+  // The earlier failure of the same release may have had a cause that is gone.
+  const deploy = findDeploy();
+  if (deploy && getOutput(deploy).includes('has the same release as revision')) await operator.run(`${FOLLOW} --now`);
   if (expects) await operator.run(FOLLOW, { expects, requestedAt });
   if (accepts && findDeploy()?.commit?.missingFlags.length) await operator.run(`${FOLLOW} --approve ${commit}`);
   const record = findDeploy();

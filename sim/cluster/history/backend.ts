@@ -147,6 +147,8 @@ class SimulatedBackend implements History.Backend {
     const result = await (standIn
       ? this.#terminal.standIn(line, async (app) => standIn(app, host, args), input)
       : this.#terminal.run(line, input));
+    // The terminal leaves this last step of the real program to its caller.
+    if (/^stack follow .*--format json/.test(line)) onOutput(result.json);
     return ({ done: 'ok', refused: 'failed', unknown: 'unknown' } as const)[result.answer];
   }
 
