@@ -195,7 +195,7 @@ test('a followed branch reaches nothing outside its checkout, and says why it ca
   await chapter('a stop says that it pauses, a push during it raises an alert, and the start deploys it', async () => {
     const { stderr } = await cluster.trySwarm('service', 'stop', 'shop_store');
     assert.match(stderr, /stack shop now deploys no commits of branch main, until its stopped services are started/);
-    const files = SHOP_FILES['compose.yaml'].replace('replicas: 2,', 'replicas: 2, labels: [mark=${MARK:-none}],');
+    const files = SHOP_FILES['compose.yaml'].replace('replicas: 2,', 'replicas: 2, labels: ["mark=${MARK:-none}"],');
     const commit = await git.push('Add a label', { 'compose.yaml': files });
     await until('an alert has the commit', async () =>
       /a commit of stack shop is not deployed/.test(await cluster.swarm('timeline')),
