@@ -14,6 +14,7 @@ import { getServiceImage, isSameImage } from '../../../model/app-upgrade/definit
 import { isRevisionInProgress, findLastRequestedRevision } from '../../../model/revision/stack-history.js';
 import { computeMaxStopTime } from '../../../model/route/drain.js';
 import { lacksVolumes, formatMissingVolumes, isPartialSet } from '../../../model/stack/partial-set.js';
+import { formatRestoredReleaseName } from '../../../model/stack/restored-name.js';
 import { truncateToSecond } from '../../../model/volume/spans.js';
 import { makeService } from '../../../proto/objects.js';
 import type { BackupSet, StackBackup, StackOperation, StackRevision, VolumeOperation } from '../../../proto/types.js';
@@ -313,7 +314,7 @@ function createRestoreDeploy(
       run_skipped: false,
     })),
     timeout: millisToNanos(limits.set_start_ms),
-    name: `backup set ${set.id}${set.release && `: ${set.release}`}`,
+    name: formatRestoredReleaseName(set),
   };
   const { changes, requested } = acceptDeploy(moment, request, { author });
   const steps = requested.steps.map((step) => {
