@@ -107,6 +107,8 @@ export interface ActionPlan {
   /** Set if the deploy is an app upgrade that can be tried on a copy first, and is not anyway. */
   canRehearse?: true;
   changes: PlannedChange[];
+  /** The changes as lines of text, where another program has planned them. */
+  output?: string;
   /** Sentences about the action as a whole. */
   notes: string[];
   warnings: string[];

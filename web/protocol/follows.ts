@@ -1,5 +1,6 @@
 /** The web UI's data about stacks that follow a git branch. */
 import type { FollowState } from '../../model/follow/state.js';
+import type { CommitVerdict } from '../../model/follow/verdict.js';
 import type { CallSignature } from './messages.js';
 
 /** The settings that the web UI's form can change. The others stay as the command has set them. */
@@ -26,6 +27,10 @@ export interface GitCommitSummary {
   subject: string;
 }
 
+export interface CommitVerdictSummary extends Pick<CommitVerdict, 'outcome' | 'summary' | 'since' | 'warnings'> {
+  commit: GitCommitSummary;
+}
+
 export interface StackFollowSummary {
   stack: string;
   settings: FollowFormSettings;
@@ -37,6 +42,8 @@ export interface StackFollowSummary {
   log: string;
   /** Whether the commits' statuses arrive at the git server, or why not. */
   statuses: string;
+  /** The latest commits, the branch's head first. */
+  commits: CommitVerdictSummary[];
   /** The last commit that was tried. `revision` is 0 if it has none. */
   attempt?: { commit: GitCommitSummary; fullId: string; startedAt: string; revision: number };
   /** Set if the repository is reached by SSH. */

@@ -2,6 +2,7 @@
 import type { DeployOptions } from '../../../client/stack/submit-revision.js';
 import { SwarmError, swarmError } from '../../../lib/errors.js';
 import type { CommitDeployJob } from '../../../model/follow/job.js';
+import { formatLoggedPlan } from '../../../model/follow/logged-plan.js';
 import { listConsents } from '../../../model/questions/consent.js';
 import { selectShownQuestions } from '../../../model/follow/questions.js';
 import { listAskedQuestions } from '../../../model/questions/question.js';
@@ -87,7 +88,10 @@ async function deployCommit(app: App, job: CommitDeployJob): Promise<ExitCode> {
     message: formatReleaseName(commit),
     rollbackOnFailure: true,
   };
-  return executePlan(app, planned, options);
+  return executePlan(app, planned, options).catch((error: unknown) => {
+    if (listAskedQuestions(error).length > 0) app.io.err(formatLoggedPlan(planned.plan.operations));
+    throw error;
+  });
 }
 
 /** With the role admin, `${PWD}` could get there, such as in the options of a volume's driver. */

@@ -8,6 +8,7 @@ import test, { type TestContext } from 'node:test';
 import { runHelper } from '../../../host/run-program.js';
 import { toFileError } from '../../../lib/files.js';
 import type { CommitDeployJob } from '../../../model/follow/job.js';
+import { findLoggedPlan } from '../../../model/follow/logged-plan.js';
 import { makeStackFollow } from '../../../proto/follow-objects.js';
 import type { FollowSpec } from '../../../proto/types.js';
 import type { Io } from '../../app.js';
@@ -118,6 +119,7 @@ test('the first commit names each variable that would change, and no value', asy
   const before = readEnv();
   const committed = { ...REGIONAL, '.env': 'LEVEL=warn' };
   const question = await commit(committed, 1);
+  assert.match(findLoggedPlan(question), /^update service shop_web\n.*REGION.*\(hidden\)/ms);
   assert.match(question, /REGION came from the shell, and is not set now.*LEVEL came from .* another value/);
   assert.doesNotMatch(question, /pl4nted|SAME|NEVER/);
   await commit(committed, 1, {}, ['CHANGED_VARIABLE=REGION']);

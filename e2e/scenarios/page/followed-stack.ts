@@ -97,6 +97,7 @@ export async function tourFollowedStack(stage: Stage): Promise<void> {
     await viewer.close();
     await serves('one');
     await press('Approve');
+    await tab.sees('update service wiki_web', dialog);
     await dialog.getByLabel('Type wiki to confirm').fill('wiki');
     await confirm(tab, 'Deploy the commit', `${commit} is being deployed`);
     await serves('two');

@@ -50,7 +50,7 @@ export function PlanImpact({ plan: { losses, downtimes, nameToConfirm } }: { pla
 }
 
 /** `isNothing` means that nothing would change. The first note then says why. */
-export const PlanView = ({ plan: { changes, notes, warnings, isNothing, command } }: { plan: ActionPlan }) => (
+export const PlanView = ({ plan: { changes, notes, warnings, isNothing, command, output } }: { plan: ActionPlan }) => (
   <div class="plan">
     {isNothing && (
       <p class="plan-nothing soft">
@@ -65,6 +65,11 @@ export const PlanView = ({ plan: { changes, notes, warnings, isNothing, command 
           <ChangeView key={`${change.verb} ${change.kind} ${change.name}`} change={change} />
         ))}
       </ul>
+    )}
+    {output && (
+      <pre class="output" role="group" aria-label="Changes" tabIndex={0}>
+        {output}
+      </pre>
     )}
     {notes.slice(isNothing ? 1 : 0).map((text, index) => (
       <p key={index} class="soft">

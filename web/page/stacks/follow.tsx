@@ -1,11 +1,13 @@
 /** The card of a stack that follows a git branch: its source, its last commit, and what a user has to do. */
 import { BadgeCheck, Pause, Play, RefreshCw, Settings, Unlink } from 'lucide-preact';
 import type { ActionByKind } from '../../protocol/actions.js';
-import type { GitCommitSummary, StackFollowSummary } from '../../protocol/follows.js';
+import type { StackFollowSummary } from '../../protocol/follows.js';
 import { ActionButton } from '../actions/action-button.js';
+import { AdviceText } from '../actions/advice.js';
 import { Card, DescriptionList } from '../ui/layout.js';
 import { Notice, StatusBadge } from '../ui/status.js';
-import { CopyableCommand, RelativeTime, Sentence } from '../ui/text.js';
+import { CopyableCommand, Sentence } from '../ui/text.js';
+import { CommitVerdicts } from './follow-commits.js';
 import { FollowLog } from './follow-log.js';
 import { FOLLOW_STATUSES, toFollowAction } from './follow-status.js';
 
@@ -23,9 +25,9 @@ export function StackFollowCard({ follow }: { follow: StackFollowSummary }) {
               <strong>
                 <Sentence text={text} />
               </strong>
-              {(hasFailed || state === 'awaits_consent') && message && (
+              {state !== 'paused' && state !== 'checking' && message && (
                 <p>
-                  <Sentence text={message} />
+                  <AdviceText text={message} />
                 </p>
               )}
             </Notice>
@@ -38,19 +40,11 @@ export function StackFollowCard({ follow }: { follow: StackFollowSummary }) {
             ['Folder', settings.folder],
             ['Compose files', settings.composeFiles],
             ['Role of commits', settings.isAdmin && 'admin'],
-            [
-              'Last commit',
-              attempt && (
-                <>
-                  <CommitLine commit={attempt.commit} />, <RelativeTime time={attempt.startedAt} />
-                  {state === 'unchanged' && '. It changes nothing of this stack'}
-                </>
-              ),
-            ],
             ['Commit statuses', <Sentence key="statuses" text={follow.statuses} />],
             ['Host key', ssh && <code>{ssh.hostFingerprint}</code>],
           ]}
         />
+        {follow.commits.length > 0 && <CommitVerdicts commits={follow.commits} />}
         {ssh && (
           <details open={needsKey}>
             <summary class="soft small">Deploy key</summary>
@@ -66,18 +60,6 @@ export function StackFollowCard({ follow }: { follow: StackFollowSummary }) {
     </Card>
   );
 }
-
-export const CommitLine = ({ commit: { id, subject, author } }: { commit: GitCommitSummary }) => (
-  <>
-    <code>{id}</code> <bdi>{subject}</bdi>
-    {author && (
-      <span class="soft">
-        {' '}
-        by <bdi>{author}</bdi>
-      </span>
-    )}
-  </>
-);
 
 function FollowButtons({ follow: { stack, settings, state, attempt } }: { follow: StackFollowSummary }) {
   const control = (action: ActionByKind<'control-follow'>['action'], commit = '') =>

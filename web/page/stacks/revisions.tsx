@@ -16,7 +16,7 @@ import { WithResponse, EmptyState } from '../ui/states.js';
 import { StatusBadge, Tag } from '../ui/status.js';
 import { RelativeTime, Differences, Sentence } from '../ui/text.js';
 import { formatCount } from '../ui/format.js';
-import { CommitLine } from './follow.js';
+import { CommitLine } from './follow-commits.js';
 import { stripStackPrefix, describeRevisionOrigin, getStackRevisionStatus } from './stack-status.js';
 
 const NAMED_SERVICES_MAX = 3;

@@ -4,7 +4,7 @@
  */
 import './text.css';
 import { ArrowRight, Check, Copy } from 'lucide-preact';
-import { Fragment } from 'preact';
+import { Fragment, type VNode } from 'preact';
 import { useRef, useState } from 'preact/hooks';
 import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import type { SettingDifference } from '../../../model/words/differences.js';
@@ -12,24 +12,35 @@ import { clock, now } from '../link/time.js';
 import { Button } from './button.js';
 import { formatRelativeTime, toSentenceCase } from './format.js';
 
+interface SentenceProps {
+  text: string;
+  stop?: string;
+  /** Returns what to show in the place of a command, or undefined to keep it. */
+  renderCommand?: (command: string) => VNode | undefined;
+}
+
 /**
  * Renders a message from the cluster as a sentence, and formats the commands that it quotes as code. `stop` is appended
  * if the message has no final punctuation.
  */
-export function Sentence({ text, stop = '.' }: { text: string; stop?: string }) {
+export function Sentence({ text, stop = '.', renderCommand }: SentenceProps) {
   const sentence = toSentenceCase(text) + (/[.?!…:]$/.test(text) ? '' : stop);
   const parts = sentence.split(/"((?:swarm|swarmd|docker) [^"]+)"/);
+  const buttons = parts.map((part, index) => (index % 2 === 1 ? renderCommand?.(part) : undefined));
+  const toClick = (words: string): string =>
+    words.replace(/\b(run|use) $/, 'click ').replace(/\b(Run|Use) $/, 'Click ');
   return (
     <>
-      {parts.map((part, index) =>
-        index % 2 === 0 ? (
-          part
-        ) : (
-          <code key={index} class="inline">
-            <UnbreakableFlags text={part} />
-          </code>
-        ),
-      )}
+      {parts.map((part, index) => {
+        if (index % 2 === 0) return buttons[index + 1] ? toClick(part) : part;
+        return (
+          buttons[index] ?? (
+            <code key={index} class="inline">
+              <UnbreakableFlags text={part} />
+            </code>
+          )
+        );
+      })}
     </>
   );
 }

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { must } from '../../../lib/assert.js';
 import { DeployWorld, shop } from '../../../manager/testing/deploys.js';
+import { formatLoggedPlan } from '../../../model/follow/logged-plan.js';
 import { makeStackFollow } from '../../../proto/follow-objects.js';
 import type { ActionByKind, WebUiAction } from '../../protocol/actions.js';
 import { canRunAction } from '../../protocol/roles.js';
@@ -40,12 +41,31 @@ test('follow: the form stores a token that no answer has, and a change keeps it 
 
   const object = makeStackFollow({ ...getStored(), spec: { ...getStored().spec, profiles: ['prod'] } });
   await world.store.update(() => [{ action: 'update', kind: 'stack_follow', object }]);
-  await run({ ...FORM, branch: 'release', token: '' });
+  const changed = await run({ ...FORM, branch: 'release', token: '' });
+  assert.match(changed.losses.join(), /follows folder app in branch main of https:.* now/);
+  const stop = await tab.ask('action.plan', { kind: 'stop-stack', stack: 'shop' });
+  assert.match(stop.downtimes.join(), /no commit of branch release is deployed/);
   const { spec, credentials } = getStored();
   assert.deepEqual([spec.branch, spec.profiles, credentials?.token], ['release', ['prod'], 't0ken']);
 
   const approval = { kind: 'control-follow', stack: 'shop', action: 'approve', commit: 'a'.repeat(40) } as const;
   await assert.rejects(run(approval), { code: 'FOLLOW_NO_QUESTION' });
+  const differences = [
+    { key: 'image', old: 'web:1', new: 'web:2' },
+    { key: 'environment.MODE', old: 'pl4nted', new: 'pl4nted too' },
+  ];
+  const plan = formatLoggedPlan([{ action: 'update', kind: 'service', name: 'shop_web', differences }]);
+  const attempt = {
+    state: 'awaits_consent',
+    commit: { id: approval.commit },
+    log: `built\n${plan}Error: a question`,
+  } as const;
+  await world.store.update(() => [
+    { action: 'update', kind: 'stack_follow', object: makeStackFollow({ ...getStored(), attempt }) },
+  ]);
+  const { output = '' } = await tab.ask('action.plan', { ...approval, commit: 'aaaaaaa' });
+  assert.match(output, /^update service shop_web\n.*web:1.*web:2\n.*MODE.*$/);
+  assert.doesNotMatch(plan, /pl4nted/);
   assert.deepEqual((await run({ kind: 'unfollow-stack', stack: 'shop' })).losses, ['this deletes the token']);
   assert.equal(world.store.view.stackFollows.size, 0);
 });

@@ -4,6 +4,7 @@ import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { formatShortList } from '../../../lib/short-list.js';
 import { formatDuration } from '../../../lib/units.js';
+import { findLoggedPlan } from '../../../model/follow/logged-plan.js';
 import { computeKeyFingerprint } from '../../../model/follow/remote.js';
 import { describeFollowSource } from '../../../model/follow/state.js';
 import { formatCommit, formatCommitId } from '../../../model/revision/commit.js';
@@ -32,6 +33,8 @@ const tokenSchema = v.pipe(
   v.maxLength(limits.follow_settings_bytes_max, 'it is too long'),
   v.trim(),
 );
+/** Advice names a commit by as many digits. */
+const COMMIT_ID_MIN = 7;
 const textSchema = createTextSchema(limits.page_path_max);
 
 export const followActions: ActionHandlers<'follow-stack' | 'control-follow' | 'unfollow-stack'> = {
@@ -120,7 +123,12 @@ async function prepareFollow(action: ActionByKind<'follow-stack'>, context: WebU
   const serverKeyNote = `the server has the host key ${fingerprint}, which will be pinned. Compare it with what your provider publishes`;
   return {
     plan: createPlan(formatFollowCommand(planned, request), [spec, host_key, stored?.spec, isDeployed], {
-      losses: isDeployed ? [`the branch replaces what stack ${stack} runs now`] : [],
+      losses: [
+        ...(isDeployed ? [`the branch replaces what stack ${stack} runs now`] : []),
+        ...(stored && describeFollowSource(stored) !== describeFollowSource(planned)
+          ? [`stack ${stack} follows ${describeFollowSource(stored)} now. This replaces that`]
+          : []),
+      ],
       changes: [
         createChange(stored ? 'update' : 'create', 'stack', stack, { why: `follows ${describeFollowSource(planned)}` }),
       ],
@@ -185,7 +193,7 @@ function formatFollowCommand({ id, spec, host_key }: StackFollow, { token }: Fol
 function describeControl(
   { action, commit }: Pick<ActionByKind<'control-follow'>, 'action' | 'commit'>,
   follow: StackFollow,
-): Partial<Pick<ActionPlan, 'losses' | 'notes' | 'nameToConfirm'>> & { result: string } {
+): Partial<Pick<ActionPlan, 'losses' | 'notes' | 'nameToConfirm' | 'output'>> & { result: string } {
   const { id: stack, attempt, spec } = follow;
   switch (action) {
     case 'check':
@@ -206,11 +214,12 @@ function describeControl(
       };
     }
     case 'approve':
-      if (attempt?.state !== 'awaits_consent' || attempt.commit.id !== commit)
+      if (attempt?.state !== 'awaits_consent' || commit.length < COMMIT_ID_MIN || !attempt.commit.id.startsWith(commit))
         throw swarmError('FOLLOW_NO_QUESTION', { stack, commit });
       return {
         losses: [attempt.message],
         nameToConfirm: stack,
+        output: findLoggedPlan(attempt.log),
         notes: [`your consent holds only for commit ${formatCommit(attempt.commit)}`],
         result: `commit ${formatCommitId(attempt.commit)} is being deployed`,
       };

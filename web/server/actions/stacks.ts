@@ -1,6 +1,7 @@
 /** The web UI's actions for `swarm stack stop`, `start` and `rm`, and for `swarm route maintenance` on a stack's hosts. */
 import * as v from 'valibot';
 import { fetchStackHistory } from '../../../client/history.js';
+import { fetchStackFollows } from '../../../client/stack/follows.js';
 import { listStackObjects, removeStackObjects } from '../../../client/stack/remove.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
@@ -29,9 +30,11 @@ export const stackActions: ActionHandlers<'stop-stack' | 'start-stack' | 'remove
       const command = formatSwarmCommand('stack', 'stop', stack);
       const running = (await requireStackObjects(context, stack)).services.filter(({ stopped }) => !stopped);
       if (running.length === 0) return createNoOpAction(command, `stack ${stack} is stopped already`);
+      const [follow] = await fetchStackFollows(context, stack);
+      const pause = follow && !follow.pause ? [`no commit of branch ${follow.spec.branch} is deployed until then`] : [];
       return {
         plan: createPlan(command, listIds(running), {
-          downtimes: [`${describeOutage(stack, running)} until you start it again`],
+          downtimes: [`${describeOutage(stack, running)} until you start it again`, ...pause],
           changes: running.map(({ spec }) => createChange('update', 'service', spec.name, { why: 'stops' })),
           notes: ['volumes and settings stay. A deploy of a stopped stack stores its changes, and starts nothing'],
         }),

@@ -8,6 +8,7 @@ import {
   isAttemptInProgress,
 } from '../../../model/follow/state.js';
 import { describeStatusQueue } from '../../../model/follow/status-queue.js';
+import { listCommitVerdicts } from '../../../model/follow/verdict.js';
 import { formatCommitId } from '../../../model/revision/commit.js';
 import type { GitCommit, StackFollow } from '../../../proto/types.js';
 import { fetchLiveLog, fetchStackFollows } from '../../../client/stack/follows.js';
@@ -16,6 +17,7 @@ import { defineLiveQuery, type CallHandlerMap } from '../call-handler.js';
 import type { WebUiCallContext } from '../context.js';
 
 const LIVE_LINES_SHOWN = 200;
+const COMMITS_SHOWN = 4;
 
 export const followHandlers: CallHandlerMap<FollowCalls> = {
   // The mirror does not have these records, so a change shows only with the next interval.
@@ -65,6 +67,15 @@ function toFollowSummary(follow: StackFollow): StackFollowSummary {
     text: describeFollowState(follow),
     ...getFollowDetails(follow),
     statuses: describeStatusQueue(follow),
+    commits: listCommitVerdicts(follow)
+      .slice(0, COMMITS_SHOWN)
+      .map(({ commit, outcome, summary, since, warnings }) => ({
+        commit: toCommitSummary(commit),
+        outcome,
+        summary,
+        since,
+        warnings,
+      })),
     ...(attempt && {
       attempt: {
         commit: toCommitSummary(attempt.commit),
