@@ -10,7 +10,7 @@ import { Card } from '../ui/layout.js';
 import { WithResponse, EmptyState } from '../ui/states.js';
 import { StatusBadge, Tag } from '../ui/status.js';
 import type { DisplayStatus } from '../ui/tone.js';
-import { RelativeTime, CopyableCommand, Sentence } from '../ui/text.js';
+import { RelativeTime, Sentence } from '../ui/text.js';
 import { formatCount } from '../ui/format.js';
 import { RECEIVERS } from './receivers.js';
 
@@ -36,7 +36,6 @@ export function Channels() {
             <EmptyState icon={BellRing} title="Nobody gets alerts">
               <p>Add the URL of ntfy, Slack, Discord, Telegram, a mail server, Alertmanager or any webhook.</p>
               <AddChannelButton variant="primary" />
-              <CopyableCommand text="swarm alert add URL" />
             </EmptyState>
           ) : (
             <>

@@ -11,6 +11,7 @@ import { ActionButton } from '../actions/action-button.js';
 import { createRestoreAction } from '../actions/restore-action.js';
 import { getQueryParam } from '../router.js';
 import { useServerCall } from '../link/calls.js';
+import { hasRole } from '../link/connection.js';
 import { Button } from '../ui/button.js';
 import { Card } from '../ui/layout.js';
 import { WithResponse, EmptyState } from '../ui/states.js';
@@ -22,6 +23,12 @@ import { formatSize } from '../ui/format.js';
 /** An empty `stack` selects all stacks. A list that is already shown is reloaded when `version` changes. */
 export function StoredBackupSets({ stack, version = '' }: { stack: string; version?: string }) {
   const [loadCount, setLoadCount] = useState(0);
+  if (stack === '' && !hasRole('admin'))
+    return (
+      <Card title="Stored sets">
+        <p class="soft">A stack's page lists its sets. Only the role admin can list those of all stacks.</p>
+      </Card>
+    );
   const listButton = (
     <Button icon={List} onClick={() => setLoadCount(loadCount + 1)}>
       {loadCount === 0 ? 'List the sets' : 'Refresh'}

@@ -81,7 +81,9 @@ export function DeployView() {
   return (
     <View
       title={isEdit ? `Edit ${draft.name.value}` : 'Deploy'}
-      subtitle={`${isEdit ? 'Built images and secrets stay as they are deployed. ' : ''}Nothing changes until you have seen the plan.`}
+      subtitle={
+        isEdit ? 'Built images and secrets stay as they are deployed.' : 'Nothing changes until you have seen the plan.'
+      }
       actions={
         <>
           {(isEdit ? draft.status.value !== 'saved' : !draft.isEmpty.value) && (

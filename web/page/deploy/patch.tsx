@@ -36,7 +36,9 @@ export function PatchDialog({ upload, onClose }: { upload: StackUpload; onClose:
               </Notice>
             ))}
             {text === '' ? (
-              <p class="soft">There is no edit since the files came from a checkout, or were first deployed here.</p>
+              warnings.length === 0 && (
+                <p class="soft">There is no edit since the files came from a checkout, or were first deployed here.</p>
+              )
             ) : (
               <>
                 <p>These are the edits that were made here. Apply them in the folder of the stack file:</p>

@@ -11,6 +11,7 @@ import { formatHealthHeadline } from '../../../lib/health-headline.js';
 import { capitalize, compareNaturally } from '../../../lib/human.js';
 import type { ClusterSummaryUpdate, ServiceSummary } from '../../protocol/picture.js';
 import { now } from '../link/time.js';
+import { AdviceText } from '../actions/advice.js';
 import { urls } from '../router.js';
 import { health, services, listServiceTasks } from '../link/cluster.js';
 import { hasRole } from '../link/connection.js';
@@ -24,7 +25,7 @@ import { compareByUrgency, getServiceStatus, getProblemTone } from '../ui/object
 import { EmptyState, Loading } from '../ui/states.js';
 import { StatusBadge, ToneIcon } from '../ui/status.js';
 import type { DisplayStatus } from '../ui/tone.js';
-import { CopyableCommand, Sentence } from '../ui/text.js';
+import { Sentence } from '../ui/text.js';
 import { ProblemCards } from '../ui/problem-cards.js';
 import { formatCount } from '../ui/format.js';
 
@@ -139,7 +140,7 @@ const AdviceCard = ({ title, notes }: { title: string; notes: readonly string[] 
         <li key={text}>
           <Lightbulb />
           <span>
-            <Sentence text={text} />
+            <AdviceText text={text} />
           </span>
         </li>
       ))}
@@ -200,7 +201,6 @@ const FirstSteps = () => (
           Deploy a stack
         </LinkButton>
       )}
-      <CopyableCommand text="swarm stack deploy -c compose.yml NAME" />
     </EmptyState>
   </Card>
 );

@@ -8,6 +8,7 @@ import { ChevronsUpDown, Package, Play, RotateCw, ScrollText, TriangleAlert, Und
 import type { ServiceSummary } from '../../protocol/picture.js';
 import type { ServiceDetails, ServiceTaskDetails } from '../../protocol/services.js';
 import { ActionButton } from '../actions/action-button.js';
+import { AdviceText } from '../actions/advice.js';
 import { getQueryParam, setQueryParams, urls } from '../router.js';
 import { UsageCard } from '../charts/usage.js';
 import { useServerCall } from '../link/calls.js';
@@ -20,7 +21,6 @@ import { Card, View } from '../ui/layout.js';
 import { isJob, getServiceStatus } from '../ui/object-status.js';
 import { ErrorState, Loading } from '../ui/states.js';
 import { Notice, StatusBadge } from '../ui/status.js';
-import { Sentence } from '../ui/text.js';
 import { ObjectProblemCards } from '../ui/problem-cards.js';
 import { ServiceAboutCard } from './about.js';
 import { EndedTasks } from './ended.js';
@@ -58,7 +58,7 @@ export function ServiceView({ name }: { name: string }) {
       <ObjectProblemCards kind="service" name={name} />
       {details.data.notes.map((note) => (
         <Notice key={note} tone="idle">
-          <Sentence text={note} />
+          <AdviceText text={note} />
         </Notice>
       ))}
       <div class="service-layout">

@@ -19,7 +19,7 @@ import { Card, View } from '../ui/layout.js';
 import { EmptyState, Loading } from '../ui/states.js';
 import { StatusBadge } from '../ui/status.js';
 import { FilterInput, matchesFilter, DataTable, type DataTableColumn } from '../ui/table.js';
-import { RelativeTime, CopyableCommand } from '../ui/text.js';
+import { RelativeTime } from '../ui/text.js';
 import { RemovedStacksCard } from './removed-stacks.js';
 import { FOLLOW_STATUSES, toFollowAction } from './follow-status.js';
 import { describeRevisionOrigin, getStackRevisionStatus, getStackStatus, formatTaskCount } from './stack-status.js';
@@ -99,7 +99,6 @@ export function StacksView() {
             <p>A stack is a group of services, with their networks, volumes and secrets, from a Compose file.</p>
             <DeployButton />
             <FollowButton />
-            <CopyableCommand text="swarm stack deploy -c compose.yml NAME" />
             {hasRole('admin') && <LinkButton href={urls.backupSets()}>Restore from a backup set</LinkButton>}
           </EmptyState>
         ) : rows.length === 0 ? (

@@ -64,7 +64,13 @@ const buildColumns = (stack: string): readonly DataTableColumn<VariableUsage>[] 
         <ActionButton
           variant="quiet"
           label={`Change ${name}`}
-          action={{ kind: 'set-variable', stack, name, value: '', source: value === null ? 'sealed' : 'plain' }}
+          action={{
+            kind: 'set-variable',
+            stack,
+            name,
+            value: value ?? '',
+            source: value === null ? 'sealed' : 'plain',
+          }}
         >
           Change
         </ActionButton>

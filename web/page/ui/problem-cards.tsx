@@ -9,6 +9,8 @@ import { useState } from 'preact/hooks';
 import { splitAdvice, type AdviceSentence } from '../../../lib/advice-list.js';
 import { stripTitlePrefix, describeProblemDuration } from '../../../lib/problem-text.js';
 import { ActionButton } from '../actions/action-button.js';
+import { AdviceText } from '../actions/advice.js';
+import type { CommandAction } from '../actions/command-actions.js';
 import { getRollbackLabel, toRollbackAction } from '../actions/rollback-action.js';
 import { urls } from '../router.js';
 import {
@@ -61,6 +63,9 @@ function ProblemCard({ group }: { group: ReportedProblemGroup }) {
   const extraText = stripTitlePrefix(title, mainProblem?.text ?? '');
   const subject = findSubject(mainProblem?.labels);
   const tone = getProblemTone(group);
+  const { way_back: rollback } = group;
+  const nearby =
+    subject && rollback ? { label: getRollbackLabel(rollback), action: toRollbackAction(rollback) } : undefined;
   return (
     <article class="trouble" data-tone={tone}>
       <ToneIcon tone={tone} />
@@ -91,7 +96,7 @@ function ProblemCard({ group }: { group: ReportedProblemGroup }) {
           <div>
             <dt>What to do</dt>
             <dd>
-              <Advice text={advice} />
+              <Advice text={advice} nearby={nearby} />
             </dd>
           </div>
         </dl>
@@ -101,15 +106,15 @@ function ProblemCard({ group }: { group: ReportedProblemGroup }) {
   );
 }
 
-function Advice({ text }: { text: string }) {
+function Advice({ text, nearby }: { text: string; nearby: CommandAction | undefined }) {
   const sentences = splitAdvice(text);
-  if (!sentences) return <Sentence text={text} />;
+  if (!sentences) return <AdviceText text={text} nearby={nearby} />;
   return (
     <>
       {sentences.map(({ text, steps }, index) => (
         <div key={index}>
-          {text && <Sentence text={text} />}
-          {steps.length > 0 && <Steps steps={steps} />}
+          {text && <AdviceText text={text} nearby={nearby} />}
+          {steps.length > 0 && <Steps steps={steps} nearby={nearby} />}
         </div>
       ))}
     </>
@@ -117,11 +122,11 @@ function Advice({ text }: { text: string }) {
 }
 
 /** Each step of the advice is a list of alternatives. */
-function Steps({ steps }: Pick<AdviceSentence, 'steps'>) {
+function Steps({ steps, nearby }: Pick<AdviceSentence, 'steps'> & { nearby: CommandAction | undefined }) {
   const lines = steps.map((alternatives) =>
     alternatives.map((alternative, position) => (
       <div key={position}>
-        <Sentence text={position > 0 ? `or ${alternative}` : alternative} />
+        <AdviceText text={position > 0 ? `or ${alternative}` : alternative} nearby={nearby} />
       </div>
     )),
   );

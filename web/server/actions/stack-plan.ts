@@ -43,7 +43,10 @@ export async function buildStackPlan(
     const { action: verb, kind, name, differences } = operation;
     if (verb === 'unchanged') return [];
     const why = kind === 'network' ? '' : (operation.why ?? '');
-    const effects = listOperationEffects(operation, plan, services, TASKS_NAMED_MAX);
+    const effects = [
+      ...((kind === 'service' && operation.files) || []).map((text) => ({ kind: 'note', text }) as const),
+      ...listOperationEffects(operation, plan, services, TASKS_NAMED_MAX),
+    ];
     return [{ verb, kind, name, why, differences: maskDifferences(differences), effects }];
   });
   const unchangedCount = plan.operations.filter(

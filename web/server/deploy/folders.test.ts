@@ -63,6 +63,7 @@ test('folders: a drop over a stack adds and deletes files, and keeps what a brow
 
   const { 'html/old/page': _deleted, 'html/local.js': _ignored, ...rest } = { ...SHOP, 'html/new': 'new' };
   const typed = edit(dropped(rest, { base }), 'MODE: one', 'MODE: two');
+  assert.match(JSON.stringify((await plan(typed)).changes), /old\/page/, 'the plan names a deleted file');
   const original = Buffer.from(COMPOSE).toString('base64');
   await deploy({ ...typed, files: typed.files.with(0, { ...must(typed.files[0], 'a file'), original }) });
   rmSync(join(path, 'html/old'), { recursive: true });

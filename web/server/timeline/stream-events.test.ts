@@ -182,3 +182,14 @@ test('story: one of the past ends, names its command, and refuses a day that doe
   assert.equal(tab.changes[0]?.command, 'swarm timeline --kind tasks --since 1h --until 5m shop');
   await assert.rejects(open({ since: '2026-02-31' }).ended, { code: 'INVALID_FIELD' });
 });
+
+test("story: the last changes leave out a rehearsal's copy", async (t) => {
+  const { open, note } = await setUp(t);
+  const copy = { subject: { kind: 'stack', name: 'shop-rehearsal' }, stack: 'shop-rehearsal', deploy: 1 };
+  await note({ ...shop, type: 'deploy.started' }, { ...copy, type: 'deploy.started' });
+  const listNames = async (kind: 'edits' | '') =>
+    texts(await open({ subject: '', kind }).next())
+      .join()
+      .match(/shop[\w-]*/g);
+  assert.deepEqual([await listNames('edits'), await listNames('')], [['shop'], ['shop', 'shop-rehearsal']]);
+});

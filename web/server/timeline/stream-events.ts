@@ -7,6 +7,7 @@
 import { DAY, parseTime, formatRfc3339, type Cancel, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
+import { parseRehearsalStackName } from '../../../model/stack/backup.js';
 import { listUserChangeTypes, listEntryTypes } from '../../../model/timeline/kinds.js';
 import { ENTRY_TYPES } from '../../../model/timeline/sentences.js';
 import { TimelineGrouper, type TimelineItem } from '../../../model/timeline/grouping.js';
@@ -145,7 +146,10 @@ class UpdateTracker {
   }
 
   add(entries: readonly TimelineEntry[]): void {
-    for (const entry of entries) this.#grouper.add(entry);
+    const { kind, subject } = this.#request;
+    // The swarm itself creates and removes the copy of a stack for a rehearsal or a restore test.
+    const isOfCopy = ({ stack }: TimelineEntry): boolean => parseRehearsalStackName(stack) !== undefined;
+    for (const entry of entries) if (kind !== 'edits' || subject !== '' || !isOfCopy(entry)) this.#grouper.add(entry);
   }
 
   /**
