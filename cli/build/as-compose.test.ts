@@ -68,7 +68,10 @@ test('a deploy asks once before a build goes without the imported .env that it w
   const compose = (build = ''): string => `services: {web: {build: {context: ., ${build}}, environment: [DB=$DB]}}`;
   const env = 'DB=db\nVITE_API_URL=https://shop.example.com';
   write({ 'compose.yaml': compose(), Dockerfile: 'FROM scratch\nCOPY . .\nRUN vite build', '.env': env });
-  assert.match(await swarm('stack env import shop'), /Plain, and not sealed: VITE_API_URL/);
+  assert.match(
+    await swarm('stack env import shop'),
+    /may read VITE_API_URL from[^]*Plain, and not sealed: VITE_API_URL/,
+  );
   await swarm(DEPLOY);
   const question = /build of shop_web copies .*\.env.* VITE_API_URL.*--accept build-variable/;
   write({ '.env': 'VITE_API_URL=http://localhost' });

@@ -1,6 +1,7 @@
 /** Renews the images that builds start from, and finds out which versions of them were used. */
 import type { RegistryAuthLookup } from '../../client/stack/make-plan.js';
 import type { EngineClient } from '../../engine/client.js';
+import { SwarmError } from '../../lib/errors.js';
 import { getImageDigest, toFullImageName, withoutDigest } from '../../model/image/reference.js';
 import type { BuiltImageRecord } from '../../proto/gen/swarm/v1/BuiltImageRecord.js';
 import type { App } from '../app.js';
@@ -9,6 +10,15 @@ import { getImagePath, type ImageInspectResponse } from '../containers/node-imag
 import { listWithDependencies, type LinkedBuild } from './build-graph.js';
 import type { ImageBuilder } from './builder.js';
 import { withLocalEngine } from './local-engine.js';
+
+/** The managers may have no way to the builder's registry, and a deploy must not wait long for a mere record. */
+const LOOKUP_TIMEOUT_MS = 4_000;
+
+/** The build has succeeded, so the deploy goes on. `swarm image outdated` shows that the version is unknown. */
+function toNoDigests(error: unknown): string[] {
+  if (error instanceof SwarmError) return [];
+  throw error;
+}
 
 const toRepository = (image: string): string => toFullImageName(withoutDigest(image)).replace(/:[^/]*$/, '');
 
@@ -62,7 +72,9 @@ export function identifyBaseImages(
       if (copy) return copy.digests;
       // BuildKit has just asked the registry, and keeps what it got to itself.
       const request = { image, registry_auth: await credentials(image), services, dry_run: true };
-      return [getImageDigest((await cluster.resolveImage(request)).image)].filter(Boolean);
+      return [getImageDigest((await cluster.resolveImage(request, { timeoutMs: LOOKUP_TIMEOUT_MS })).image)].filter(
+        Boolean,
+      );
     };
     const digests = new Map<string, Promise<string[]>>();
     const records = images.map(async ({ name: builtName, linked }) => {
@@ -71,7 +83,9 @@ export function identifyBaseImages(
       );
       const bases = [...new Map(uses)].map(async ([name, isPulled]) => ({
         name,
-        digests: await digests.getOrInsertComputed(`${name} ${isPulled}`, () => findDigests(name, isPulled)),
+        digests: await digests.getOrInsertComputed(`${name} ${isPulled}`, () =>
+          findDigests(name, isPulled).catch(toNoDigests),
+        ),
       }));
       return { name: builtName, bases: await Promise.all(bases) };
     });

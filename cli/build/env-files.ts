@@ -15,6 +15,7 @@ import type { Project } from '../../stackfiles/project.js';
 import { parseDotenv } from '../../stackfiles/variables/dotenv.js';
 import { listServiceEnvFiles } from '../../stackfiles/variables/local-values.js';
 import type { Io } from '../app.js';
+import { listWithDependencies, type LinkedBuild } from './build-graph.js';
 import { createIgnoreMatcher, isFileCopied, readIgnoreFile } from './context-files.js';
 import { findDockerfileInputs, readDockerfile } from './dockerfile.js';
 
@@ -62,12 +63,16 @@ function listUnusedKeys(project: Project, keys: readonly string[]): string[] {
 export async function findBuildVariables(
   context: DeployContext,
   io: Io,
-  { stack, project, builds }: { stack: string; project: Project; builds: readonly ServiceBuild[] },
+  { stack, project, linked }: { stack: string; project: Project; linked: readonly LinkedBuild[] },
 ): Promise<VariableFinding[]> {
   const { stored, folder } = project.source;
+  const builds = listWithDependencies(linked).map(({ build }) => build);
   const candidates = stored.importedFiles.flatMap((file) => {
     const path = resolve(folder, file);
-    const services = listCopyingBuilds(builds, path).map(({ service }) => `${stack}_${service}`);
+    const copying = listCopyingBuilds(builds, path);
+    const services = linked
+      .filter((item) => listWithDependencies([item]).some(({ build }) => copying.includes(build)))
+      .map(({ build }) => `${stack}_${build.service}`);
     if (services.length === 0) return [];
     const [keys, local] = [[...stored.getPlaceholders(file).keys()], readValues(io, path)];
     const overridden = OVERRIDE_SUFFIXES.flatMap((suffix) => [...(readValues(io, path + suffix)?.keys() ?? [])]);

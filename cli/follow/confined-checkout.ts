@@ -16,12 +16,16 @@ import { createIgnoreMatcher, readIgnoreFile } from '../build/context-files.js';
 import type { ConfinedCheckout } from '../commands/stack/request.js';
 import { checkBuildSettings, listBuildFiles, listContextFolders } from './build-rules.js';
 
-type CheckoutDescription = Pick<CommitDeployJob, 'checkout' | 'listingsFolder' | 'spec' | 'buildLimits'>;
+type CheckoutDescription = Pick<
+  CommitDeployJob,
+  'checkout' | 'listingsFolder' | 'spec' | 'buildLimits' | 'pullsImages'
+>;
 
 export class CommitCheckoutGuard implements ConfinedCheckout {
   readonly folder: string;
   readonly io: Io;
   readonly buildLimits: CommitDeployJob['buildLimits'];
+  readonly pullsImages: boolean;
   readonly #job: CheckoutDescription;
   readonly #unfetchedPaths: readonly string[];
 
@@ -32,6 +36,7 @@ export class CommitCheckoutGuard implements ConfinedCheckout {
       listings === undefined ? [] : listUnfetchedPaths((name) => readFileSync(join(listings, name), 'utf8'));
     this.folder = job.checkout;
     this.buildLimits = job.buildLimits;
+    this.pullsImages = job.pullsImages === true;
     const cwd = this.#checkInside(join(job.checkout, job.spec.folder));
     if (!existsSync(cwd))
       throw swarmError('FILE_UNREADABLE', { path: job.spec.folder, detail: 'the repository has no such folder' });

@@ -37,7 +37,7 @@ export const followErrors = {
     'FAILED_PRECONDITION',
   ),
   FOLLOW_NOT_FETCHED: defineError(
-    'the deploy needs {path}, which is a submodule or a file in Git LFS. Following fetches neither: commit the files, or deploy from a pipeline',
+    'the deploy needs {path}, which is a submodule or a file in Git LFS. Following fetches neither: if nothing reads it, list it in .dockerignore or .swarmignore. Otherwise commit the files, or deploy from a pipeline',
     'FAILED_PRECONDITION',
   ),
   GIT_PROGRAM_MISSING: defineError(

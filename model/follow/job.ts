@@ -15,6 +15,8 @@ export interface CommitDeployJob {
   listingsFolder?: string;
   /** What a user has approved for this commit. */
   consents: string[];
+  /** A user has asked for newer images and base images. */
+  pullsImages?: boolean;
   buildLimits: BuildLimits;
 }
 

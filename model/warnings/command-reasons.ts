@@ -7,6 +7,7 @@ export const COMMAND_WARNING_REASONS = {
     sealed_variable_misplaced: 'A sealed variable is where only a plain one can be. The next deploy is refused.',
     stored_compose_file: 'A stored `COMPOSE_FILE` chooses no files. A deploy that lacks one of them asks.',
     imported_value_derived: 'An imported value has what the file gives now. It changes only when a user sets it.',
+    build_reads_env_file: 'A build may read an imported file. A deploy that builds without those values asks.',
     import_unchecked: 'An import cannot be compared with the stack file. It changes no service.',
     import_changes_value:
       'A stored value differs from what the checkout gives. No service changes until a deploy, whose plan shows it.',

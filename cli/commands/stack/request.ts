@@ -29,6 +29,7 @@ export interface ConfinedCheckout {
   /** Throws if the build would reach outside. */
   checkBuild(build: ServiceBuild): void;
   buildLimits: BuildLimits;
+  pullsImages: boolean;
 }
 
 /**
@@ -127,9 +128,15 @@ export async function buildDeployRequest(
   const { findBuildVariables } = await import('../../build/env-files.js');
   const findings = {
     ...(sources.findings ?? NO_FINDINGS),
-    build_variables: await findBuildVariables(context, io, { stack, project, builds }),
+    build_variables: await findBuildVariables(context, io, { stack, project, linked: linkedBuilds }),
   };
-  const buildOptions = { ...options, limits: checkout?.buildLimits, settings: variableChanges, credentials };
+  const buildOptions = {
+    ...options,
+    ...(checkout?.pullsImages && { pull: true }),
+    limits: checkout?.buildLimits,
+    settings: variableChanges,
+    credentials,
+  };
   const { images, records } = await buildStack(app, stack, linkedBuilds, buildOptions);
   return { ...createRequest(images), sources: { ...sources, findings, built_images: records } };
 }

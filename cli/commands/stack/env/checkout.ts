@@ -10,6 +10,7 @@
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import { SwarmError } from '../../../../lib/errors.js';
+import { formatShortList } from '../../../../lib/short-list.js';
 import { maskValue } from '../../../../model/access/passwords.js';
 import { DEFAULT_ENV_FILE, splitVariableName } from '../../../../model/variables/names.js';
 import { makeServiceSpec } from '../../../../proto/objects.js';
@@ -95,7 +96,7 @@ export async function reviewImportedVariables(
   });
   app.warn(warnings);
   // Every visitor gets these values, and a build argument must be plain.
-  for (const { name, value } of listBundledVariables(input, request))
+  for (const { name, value } of reviewBundledVariables(app, input, request))
     if (maskValue(name, value) === value && !before.variables.some((item) => item.name === name)) plain.push(name);
   return {
     ...request,
@@ -103,13 +104,25 @@ export async function reviewImportedVariables(
   };
 }
 
-/** Returns the imported variables that a build reads from its copy of the file. */
-function listBundledVariables(input: LoadInput, { set, imported_file }: VariablesRequest): VariablesRequest['set'] {
+/** Returns the imported variables that a build reads from its copy of the file, and warns of them. */
+function reviewBundledVariables(
+  app: App,
+  input: LoadInput,
+  { set, imported_file }: VariablesRequest,
+): VariablesRequest['set'] {
   const { project, builds } = examineStack(input);
   const path = resolve(project.source.folder, imported_file);
-  if (listCopyingBuilds(builds, path).length === 0) return [];
+  const services = listCopyingBuilds(builds, path).map(({ service }) => service);
+  if (services.length === 0) return [];
   const toKey = ({ name }: { name: string }): string => splitVariableName(name).key;
   const keys = listBundledKeys(builds, path, set.map(toKey));
+  if (keys.length > 0)
+    app.warn([
+      createWarning(
+        'build_reads_env_file',
+        `the build of ${formatShortList(services)} may read ${formatShortList(keys)} from its copy of ${imported_file}, which other checkouts lack. Pass such values by "build.args" and ARG`,
+      ),
+    ]);
   return set.filter((setting) => keys.includes(toKey(setting)));
 }
 
