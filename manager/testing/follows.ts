@@ -137,9 +137,13 @@ export class FollowWorld implements FollowRunner {
     const { head: tag, world } = this;
     if (tag === 'huge-repository') return Promise.reject(swarmError('GIT_COMMIT_REFUSED', { why: 'it is too large' }));
     const commit = toCommit(tag);
-    const deploy: CommitCheckout['deploy'] = async ({ holder, consents, onBuild }, signal) => {
+    const deploy: CommitCheckout['deploy'] = async ({ holder, consents, pullsImages, onBuild }, signal) => {
       onBuild();
-      await this.#build(`${stack} ${tag}`, tag === 'slow' ? 30 * 60_000 : BUILD_MS, signal);
+      await this.#build(
+        `${stack} ${tag}${pullsImages ? ' --pull' : ''}`,
+        tag === 'slow' ? 30 * 60_000 : BUILD_MS,
+        signal,
+      );
       if (tag === 'unbuildable' || this.lostNodes.includes(this.buildNodes.at(-1) ?? ''))
         return { error: swarmError('BUILD_FAILED', { service: 'web', platform: 'linux' }), log: FAILED_BUILD_LOG };
       if (tag.startsWith('loses-data') && !consents.includes('EMPTY_DATA=shop_web'))

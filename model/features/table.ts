@@ -37,6 +37,11 @@ export const FEATURES: readonly Feature[] = [
   { name: 'x-shared: false', level: 24, indicators: ['VolumePolicy.separate_copies'] },
   { name: 'replicas that share a volume by default', level: 24, indicators: ['Service.shared_volumes'] },
   { name: 'the questions of commits', level: 24, indicators: ['FollowAttempt.missing_consents'] },
+  {
+    name: 'stack follow --pull',
+    level: 24,
+    indicators: ['StackFollow.pulls_images', 'ControlStackFollowRequest.action=pull'],
+  },
   { name: 'commit statuses', level: 24, indicators: ['StackFollow.status_queue', 'FollowSpec.web_url'] },
   {
     name: 'alert add --deploys',

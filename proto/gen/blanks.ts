@@ -324,7 +324,7 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "Grants": () => ({ grants: [] }),
   "ShareWithStackRequest": () => ({ add: [], remove: [], stack: "", accepted: null }),
   "ShareWithStackResponse": () => ({ items: [], retried: null }),
-  "StackFollow": () => ({ registries: [], earlier: [], id: "", version: null, created_at: "", updated_at: "", spec: null, credentials: null, deploy_key: "", host_key: "", has_token: false, pause: null, attempt: null, tried_commit: "", approval: null, fetch_failure: null, checks_requested: 0, checks_done: 0, epoch: "", status_queue: null, retry_after_revision: 0, waiting: null }),
+  "StackFollow": () => ({ registries: [], earlier: [], id: "", version: null, created_at: "", updated_at: "", spec: null, credentials: null, deploy_key: "", host_key: "", has_token: false, pause: null, attempt: null, tried_commit: "", approval: null, fetch_failure: null, checks_requested: 0, checks_done: 0, epoch: "", status_queue: null, retry_after_revision: 0, waiting: null, pulls_images: false }),
   "WaitingCommit": () => ({ commit_id: "", since: "", hold: "none" }),
   "FollowSpec": () => ({ compose_files: [], env_files: [], profiles: [], shared: [], url: "", branch: "", folder: "", role: "deploy", build_node: "", interval: 0, ca_certificate: "", web_url: "" }),
   "FollowCredentials": () => ({ registry_logins: {}, ssh_key: "", token: "" }),

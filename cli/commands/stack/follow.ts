@@ -18,6 +18,7 @@ import { createWarning } from '../../../model/warnings/warning.js';
 
 interface Flags extends FollowSettingFlags {
   now?: boolean;
+  pull?: boolean;
   pause?: boolean;
   resume?: boolean;
   approve?: string;
@@ -29,6 +30,7 @@ interface Flags extends FollowSettingFlags {
 
 const ACTIONS = [
   ['now', '--now', 'Check the branch now, and deploy its newest commit even if that has had its try'],
+  ['pull', '--pull', 'Deploy the newest commit again, with newer images and base images'],
   ['pause', '--pause', 'Deploy no commits until --resume'],
   ['resume', '--resume', 'Follow the branch again. This undoes what was changed by hand'],
   ['approve', '--approve <commit>', 'Consent to the question for which this commit waits'],

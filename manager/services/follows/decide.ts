@@ -248,5 +248,5 @@ export function withOutcome(
   if (missing_consents) return { ...follow, attempt: { ...end('awaits_consent'), missing_consents } };
   if (error && isPassingFailure(view, follow, attempt, error))
     return { ...follow, tried_commit: '', attempt: end('cancelled') };
-  return { ...follow, approval: null, attempt: end(error ? 'failed' : 'unchanged') };
+  return { ...follow, approval: null, pulls_images: false, attempt: end(error ? 'failed' : 'unchanged') };
 }

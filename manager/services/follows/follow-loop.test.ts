@@ -33,6 +33,19 @@ test('of the commits that arrive during a build, only the newest is deployed', a
   assert.deepEqual(follows.world.serving, ['web:v1'], 'a force push to an earlier commit');
 });
 
+test('a request for newer images restarts a build, outlasts a question, and holds for one deploy', async () => {
+  const follows = await FollowWorld.startDeployed();
+  await follows.push('loses-data', 'preparing');
+  await follows.world.until(() => follows.builds.length === 2);
+  await follows.control('pull');
+  await follows.awaitState('awaits_consent');
+  await follows.control('approve', follows.record.attempt?.commit.id);
+  await follows.awaitState('deployed');
+  await follows.push('v3', 'deployed');
+  const pulling = 'shop loses-data --pull';
+  assert.deepEqual(follows.builds, ['shop v1', 'shop loses-data', pulling, pulling, 'shop v3']);
+});
+
 test('the log has only the last state of a progress line, and no control characters', async () => {
   const follows = await FollowWorld.startDeployed();
   await follows.push('unbuildable', 'failed');

@@ -94,7 +94,7 @@ function planAttemptProgress(
   if (!revision) return [];
   checkReleaseIsNew(view, follow, revision);
   const deploying = { ...attempt, state: 'deploying', revision: revision.number } as const;
-  return planFollowUpdate(view, { ...follow, approval: null, attempt: deploying });
+  return planFollowUpdate(view, { ...follow, approval: null, pulls_images: false, attempt: deploying });
 }
 
 /** A later entry for a stack replaces an earlier one. */

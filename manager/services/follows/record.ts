@@ -64,7 +64,7 @@ export function withPause(
   const isChangeByHand = cause !== 'request' && cause !== 'stop';
   if (current && (current.cause === cause || (!isChangeByHand && current.cause !== 'stop'))) return follow;
   const pause = { cause, author, at: formatRfc3339(now), stopped_services: [] };
-  const paused = { ...withAttemptCancelled(follow, now), pause };
+  const paused = { ...withAttemptCancelled(follow, now), pause, pulls_images: false };
   // The stack no longer is what the last commit has made it, so a resume deploys that again, unless its release failed.
   const hasReleaseFailed = attempt?.state === 'failed' && attempt.revision > 0;
   return isChangeByHand && !hasReleaseFailed ? { ...paused, tried_commit: '', approval: null } : paused;

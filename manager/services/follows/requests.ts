@@ -174,7 +174,7 @@ function applyAction(
   { stack, action, commit }: ControlStackFollowRequest,
   author: string,
 ): StackFollow {
-  if (follow.pause && (action === 'check' || action === 'approve')) throw swarmError('FOLLOW_PAUSED', { stack });
+  if (follow.pause && action !== 'pause' && action !== 'resume') throw swarmError('FOLLOW_PAUSED', { stack });
   switch (action) {
     case 'pause':
       return withPause(follow, { cause: 'request', author }, now);
@@ -184,6 +184,8 @@ function applyAction(
       return isAttemptCurrent(view, follow)
         ? withCheckRequest(follow)
         : withRetry(view, withAttemptCancelled(follow, now));
+    case 'pull':
+      return withRetry(view, { ...withAttemptCancelled(follow, now), pulls_images: true });
     case 'approve':
       return withApproval(view, follow, commit.trim().toLowerCase());
     default:

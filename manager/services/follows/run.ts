@@ -95,7 +95,7 @@ export class FollowRun {
     return this.#write((follow, moment) => withOutcome(moment, follow, this.#attemptId, outcome));
   }
 
-  /** Every role reads the outcome. A build gets no sealed variable, but the files of a commit may have the same value. */
+  /** Every role reads the outcome. The files of a commit may have a sealed value, and a build may print one. */
   #redact({ log, error, warnings = [], ...outcome }: CommitDeployOutcome): CommitDeployOutcome {
     const redactor = createStackLogRedactor(this.#options.store.view, this.#follow.id);
     // A colour code within a value would hide it from the redactor.
@@ -148,6 +148,7 @@ export class FollowRun {
         followAttempt: { stack, attemptId: this.#attemptId },
       },
       consents: this.#stored?.approval?.error_codes ?? [],
+      pullsImages: this.#stored?.pulls_images === true,
       buildLimits: node.limits,
       dialBuilder: node.id === nodeId ? undefined : () => dial(node.id, signal),
       onBuild: () => void (hasBuilt = true),

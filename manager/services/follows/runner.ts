@@ -43,7 +43,7 @@ export interface CommitCheckout {
   remove(): Promise<void>;
 }
 
-export interface CommitDeployRequest extends Pick<CommitDeployJob, 'consents' | 'buildLimits'> {
+export interface CommitDeployRequest extends Pick<CommitDeployJob, 'consents' | 'pullsImages' | 'buildLimits'> {
   /** The client's name and rights. */
   holder: GrantHolder;
   /** Connects to the node that builds. Undefined: this host's engine builds. */

@@ -8,6 +8,7 @@ export const _swarm_v1_ControlStackFollowRequest_Action = {
   pause: 'pause',
   resume: 'resume',
   approve: 'approve',
+  pull: 'pull',
 } as const;
 
 export type _swarm_v1_ControlStackFollowRequest_ActionInput =
@@ -19,6 +20,8 @@ export type _swarm_v1_ControlStackFollowRequest_ActionInput =
   | 2
   | 'approve'
   | 3
+  | 'pull'
+  | 4
 
 export type _swarm_v1_ControlStackFollowRequest_Action = typeof _swarm_v1_ControlStackFollowRequest_Action[keyof typeof _swarm_v1_ControlStackFollowRequest_Action]
 

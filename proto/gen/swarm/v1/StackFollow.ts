@@ -34,6 +34,7 @@ export interface StackFollowInput {
   'earlier'?: (_swarm_v1_FollowAttemptInput)[];
   'retry_after_revision'?: (number | string | Long);
   'waiting'?: (_swarm_v1_WaitingCommitInput | null);
+  'pulls_images'?: (boolean);
 }
 
 export interface StackFollow {
@@ -59,4 +60,5 @@ export interface StackFollow {
   'earlier': (_swarm_v1_FollowAttempt)[];
   'retry_after_revision': (number);
   'waiting': (_swarm_v1_WaitingCommit | null);
+  'pulls_images': (boolean);
 }
