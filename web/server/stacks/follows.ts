@@ -1,22 +1,14 @@
 /** Tells the web UI which git branches stacks follow, as `swarm stack follow` does. */
 import * as v from 'valibot';
 import { computeKeyFingerprint } from '../../../model/follow/remote.js';
-import {
-  describeFollowState,
-  getFollowDetails,
-  getFollowState,
-  isAttemptInProgress,
-} from '../../../model/follow/state.js';
+import { describeFollowState, getFollowDetails, getFollowState } from '../../../model/follow/state.js';
 import { describeStatusQueue } from '../../../model/follow/status-queue.js';
 import { listCommitVerdicts } from '../../../model/follow/verdict.js';
 import { formatCommitId } from '../../../model/revision/commit.js';
 import type { GitCommit, StackFollow } from '../../../proto/types.js';
-import { fetchLiveLog, fetchStackFollows } from '../../../client/stack/follows.js';
+import { fetchFollowLog, fetchStackFollows } from '../../../client/stack/follows.js';
 import type { FollowCalls, GitCommitSummary, StackFollowSummary } from '../../protocol/follows.js';
 import { defineLiveQuery, type CallHandlerMap } from '../call-handler.js';
-import type { WebUiCallContext } from '../context.js';
-
-const LIVE_LINES_SHOWN = 200;
 const COMMITS_SHOWN = 4;
 
 export const followHandlers: CallHandlerMap<FollowCalls> = {
@@ -28,21 +20,12 @@ export const followHandlers: CallHandlerMap<FollowCalls> = {
       Promise.all(
         (await fetchStackFollows(context, stack)).map(async (follow) => ({
           ...toFollowSummary(follow),
-          log: stack === '' ? '' : await fetchLog(context, follow),
+          log: stack === '' ? '' : await fetchFollowLog(context, follow),
         })),
       ),
     { minMs: 500, maxMs: 1_500 },
   ),
 };
-
-/** A deploy's log is stored only when it has ended. */
-async function fetchLog(context: WebUiCallContext, follow: StackFollow): Promise<string> {
-  const { id: stack, attempt } = follow;
-  const { log } = getFollowDetails(follow);
-  if (log !== '' || !attempt || !isAttemptInProgress(attempt)) return log;
-  const { lines } = await fetchLiveLog(context, { stack, attempt_id: attempt.id, from: 0, tail: LIVE_LINES_SHOWN });
-  return lines.join('\n');
-}
 
 export const toCommitSummary = (commit: GitCommit): GitCommitSummary => ({
   id: formatCommitId(commit),
