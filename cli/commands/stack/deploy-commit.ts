@@ -78,7 +78,8 @@ async function deployCommit(app: App, job: CommitDeployJob): Promise<ExitCode> {
       repository: { remote: normalizeRemote(spec.url), root_commit: '' },
     };
     // An image that was set by hand goes, like any other change by hand.
-    return { ...request, resolveImage: 'differing' as const, ...(sources && { sources }) };
+    const resolveImage = job.pullsImages ? ('always' as const) : ('differing' as const);
+    return { ...request, resolveImage, ...(sources && { sources }) };
   });
   const specs = planned.plan.operations.flatMap((operation) => (operation.kind === 'service' && operation.spec) || []);
   checkCheckoutUnmounted(specs, job.checkout);
