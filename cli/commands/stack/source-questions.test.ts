@@ -119,7 +119,7 @@ test('the first commit names each variable that would change, and no value', asy
   const before = readEnv();
   const committed = { ...REGIONAL, '.env': 'LEVEL=warn' };
   const question = await commit(committed, 1);
-  assert.match(findLoggedPlan(question), /^update service shop_web\n.*REGION.*\(hidden\)/ms);
+  assert.match(findLoggedPlan(question), /^update service shop_web\n {2}environment.A: \(hidden\) -> \(hidden\)$/m);
   assert.match(question, /REGION came from the shell, and is not set now.*LEVEL came from .* another value/);
   assert.doesNotMatch(question, /pl4nted|SAME|NEVER/);
   await commit(committed, 1, {}, ['CHANGED_VARIABLE=REGION']);
