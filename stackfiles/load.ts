@@ -89,7 +89,7 @@ export interface LoadInput {
   toDeploy?: boolean;
   /** The deploy builds the services that have `build`, so these need no `image`. */
   toBuild?: boolean;
-  /** The files were uploaded, and so have no folder that a node could share. Mounts with relative paths are refused. */
+  /** The files were uploaded, and so have no folder that a node could share. A relative `device` is refused. */
   isUploaded?: boolean;
   /**
    * The files are on a machine that is not a node. A mount of a local path that the deploy does not upload gets a

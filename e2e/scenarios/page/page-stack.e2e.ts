@@ -316,7 +316,7 @@ async function tour(stage: Stage, laptop: Laptop): Promise<void> {
     assert.equal(await page.evaluate(isGuarded), false);
 
     await tab.open('/deploy?stack=blog');
-    await tab.sees('Edited here since the last deploy from a checkout');
+    await tab.sees('Edited here: ');
     await press('Patch');
     await tab.sees('+new-conf');
     await tab.check();
