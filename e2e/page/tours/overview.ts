@@ -87,12 +87,14 @@ export const tour: Tour = async (stage) => {
     await editor.fill('{ name: other, services: { web: { image: busybox } } }');
     await tab.sees('This will be a new stack');
     await page.getByRole('button', { name: 'Start over' }).click();
+    await page.getByRole('button', { name: 'Discard' }).click();
 
     await goToStacks();
     await page.getByRole('link', { name: SHOP.stack, exact: true }).click();
     await page.getByRole('link', { name: 'Edit and deploy' }).click();
     await tab.sees('edited', editor);
     await page.getByRole('button', { name: 'Start over' }).click();
+    await page.getByRole('button', { name: 'Discard' }).click();
   });
 
   await stage.step('the plan follows the field, and is made again if the service changes before Enter', async () => {
