@@ -79,7 +79,7 @@ test('guides: the output that they show is what their commands print', async (t)
     await cluster.agreed(NODES);
     await runAndCompare('install.md', 'Check the result:');
     assertShownIn('tutorial.md', '## 1. Make the swarm', await type('swarm node ls'));
-    await runAndCompare('manager-backups.md', '# Back up the managers');
+    await runAndCompare('recovery.md', '## Back up the managers');
     await type('rm swarm-backup; mkdir -p old/shop/html; echo hats >old/shop/html/index.html');
     await type('cat >old/shop/compose.yaml', COMPOSE_PROJECT);
     assertShownIn('compose.md', '## To a new cluster', await type('cd old/shop; swarm stack plan'));

@@ -130,9 +130,9 @@ test('recipes: a home server, a login, a 502, a lost file, and the way back to C
     await type('swarm stack backup shop');
     await until('the app runs again', async () => /1\/1/.test(await type('swarm stack services shop')));
     await inApp('rm /srv/uploads/photos/hat.jpg');
-    await runAndCompare('restore-file.md', 'as the container sees it:');
+    await runAndCompare('restores.md', 'as the container sees it:');
     assert.equal(await type('cat hat.jpg'), 'hat\n');
-    await type(printedIn('restore-file.md', '## Put it back into the app'));
+    await type(printedIn('restores.md', '### Put it back into the app'));
     assert.equal(await inApp(LIST), files);
 
     await inApp('rm -r /srv/uploads/photos');

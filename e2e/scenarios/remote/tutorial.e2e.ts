@@ -154,7 +154,7 @@ test('tutorial: from three bare hosts to a shop that survives the loss of its da
 
   await chapter('restic alone gets the data and the state of the managers back', async () => {
     const id = (await type(`swarm info --format '{{.ClusterID}}'`)).trim();
-    await type(printedIn('manager-backups.md', '## On a schedule, to a backup target'));
+    await type(printedIn('recovery.md', '### On a schedule, to a backup target'));
     // The guide fetches a dump. A base backup differs only in the name of its file.
     const fetchData = printedIn('../reference/backup-sets.md', '### A volume without a cluster').replace(
       ' /dump ',

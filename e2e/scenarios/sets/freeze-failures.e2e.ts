@@ -175,7 +175,7 @@ test('freeze: the sets go on when a log is rewritten, a cache moves, or a host i
     const backUpPartly = () => cluster.trySwarm('stack', 'backup', 'shop');
     for (const { code, stderr } of [await backUpPartly(), await backUpPartly()]) {
       assert.equal(code, 1, stderr);
-      assertShownIn('partial-backups.md', 'swarm stack backup shop', stderr);
+      assertShownIn('restores.md', '## When a backup lacks a volume', stderr);
     }
     assert.deepEqual((await listSets()).trim().split(/\s*\n/), ['good', 'partial shop_uploads']);
     assert.match((await cluster.trySwarm('status')).stdout, /stack shop is partial.*\n +it lacks shop_uploads/);
@@ -190,7 +190,7 @@ test('freeze: the sets go on when a log is rewritten, a cache moves, or a host i
       await inService('uploads', 'rm /data/photo');
       await redis('del during');
       const refused = await cluster.trySwarm('stack', 'restore', '--yes', 'shop');
-      assertShownIn('partial-backups.md', 'swarm stack restore shop', refused.stderr);
+      assertShownIn('restores.md', '### Restore from a partial set', refused.stderr);
       await cluster.swarm('stack', 'restore', '--yes', '--allow-partial', 'shop');
       assert.deepEqual([await redis('get during'), await inService('uploads', 'cat /data/photo')], ['loss', 'photo']);
     },
