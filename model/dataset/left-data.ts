@@ -28,6 +28,7 @@ import {
   isOpen,
   listDirectoryUses,
   listPathStates,
+  listStorageUses,
   listUses,
   type DataUse,
   type DataView,
@@ -138,7 +139,8 @@ function findNewDirectory(
   const uses = listDirectoryUses(view, mount).filter((use) => isSameDataFolder(use, mount));
   const writes = uses.filter(hasChanged);
   const isLeftData = change.mounts.holdsData(left);
-  const isFilled = hasUnrecordedFiles(view, mount);
+  // A copy has its data in the same folder as the original.
+  const isFilled = (left.data_folder || '/') === (mount.data_folder || '/') && hasUnrecordedFiles(view, mount);
   const found = { spec, mount, left };
 
   // The service undoes a switch after which nothing was written.
@@ -185,7 +187,7 @@ const areNested = (a: TrackedMount, b: DataUse): boolean =>
 function hasUnrecordedFiles(view: DataView, mount: TrackedMount): boolean {
   const { volume, path } = resolveDevice(mount);
   if (volume === '') return listPathStates(view.nodes.values(), mount).some(hasContent);
-  const isUnused = listDirectoryUses(view, mount).length === 0;
+  const isUnused = listStorageUses(view, mount).length === 0;
   return path === '/' && isUnused && [...view.volumes.byName(volume)].some(hasLocalData);
 }
 

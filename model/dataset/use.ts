@@ -63,10 +63,12 @@ export const listOwnUses = ({ datasets }: DataView, name: string): DataUse[] =>
   listUses(datasets.byService(name)).filter(({ owner }) => owner === name);
 
 /** Returns the uses of a directory by all services. */
-export const listDirectoryUses = ({ datasets }: DataView, location: DataLocation): DataUse[] =>
-  listUses(new Set(listDirectoryKeys(location).flatMap((key) => [...datasets.byDirectory(key)]))).filter((use) =>
-    isSameLocation(use, location),
-  );
+export const listDirectoryUses = (view: DataView, location: DataLocation): DataUse[] =>
+  listStorageUses(view, location).filter((use) => isSameLocation(use, location));
+
+/** Like `listDirectoryUses`, with the uses of its other data folders. */
+export const listStorageUses = ({ datasets }: DataView, location: DataLocation): DataUse[] =>
+  listUses(new Set(listDirectoryKeys(location).flatMap((key) => [...datasets.byDirectory(key)])));
 
 /** Whether a task has the directory now, or may have it without its node having said so. */
 export const isOpen = ({ in_use, opened_epoch, ready_epoch }: DatasetUse): boolean =>

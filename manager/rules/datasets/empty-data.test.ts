@@ -160,6 +160,15 @@ test('empty data: a switch to the volume of another stack asks, also after its r
     assert.match(listProblems(shop, [app('db', volume)]), /^warning db: .* has data that it has not written/);
 });
 
+test('empty data: the files of another data folder do not fill a new one', async () => {
+  const target = '/var/lib/postgresql/data';
+  const postgres = (volume: string, folder: string): ServiceSpec =>
+    service('db', [`${volume}:${target}`], { image: 'postgres:16', env: [`PGDATA=${target}/${folder}`] });
+  const shop = await startShop(postgres('first', 'a'), postgres('second', 'b'));
+  for (const folder of ['b', 'c'])
+    assert.match(listProblems(shop, [postgres('first', folder)]), /^empty_data db: .* starts empty/);
+});
+
 test('empty data: a switch to a folder that another stack has used through a symbolic link asks', async () => {
   const shop = await Shop.start();
   shop.hosts.put('files', ['h1:/srv/db', 'h1:/srv/samples', 'h1:/srv/copy']);
