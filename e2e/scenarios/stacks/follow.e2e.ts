@@ -15,6 +15,7 @@ import { chapters } from '../chapters.js';
 import { Cluster } from '../cluster.js';
 import { assertShownIn, printedIn } from '../printed.js';
 import { tellAnswers } from './follow-answers.js';
+import { testFollowedBuilds } from './followed-builds.js';
 import { awaitCommit, createPage, fetchFollow, SHOP_FILES, SHOP_PORT } from './followed-shop.js';
 import { followHomelab } from './homelab.js';
 
@@ -176,5 +177,6 @@ test('a stack follows a branch through pushes, failures and lost leaders, and no
   });
 
   await t.test('each push to Gitea gets an answer', (inner) => tellAnswers(inner, cluster, MANAGERS, 'h4'));
+  await testFollowedBuilds(t, { cluster, git, server: 'h4', managers: MANAGERS });
   await followHomelab(t, cluster, git);
 });
