@@ -1,6 +1,6 @@
 /** Limits of stacks that follow a git branch. */
 export const followLimits = {
-  /** Each costs the leader a run of git in every interval. */
+  /** With more, the limits on polls would leave a push unnoticed for over a minute. */
   followed_stacks_max: 100,
   follow_interval_ms_min: 2_000,
   follow_interval_ms_max: 24 * 3_600_000,

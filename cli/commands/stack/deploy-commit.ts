@@ -19,8 +19,8 @@ import { executePlan } from './execute-plan.js';
 import { planFromFiles } from './plan-files.js';
 import { buildDeployRequest } from './request.js';
 
-/** The job lists each file in Git LFS. */
-const JOB_BYTES_MAX = 32 * 1024 * 1024;
+/** Far more than the settings and consents of a job. */
+const JOB_BYTES_MAX = 4 * 1024 * 1024;
 
 export const addCommand: AddCommand = (command, app) => {
   addResultFormat(command, app)
