@@ -29,7 +29,8 @@ export function formatQemuCommand({ image, kernel, initrd }: DebianDisk, address
   return [
     ...['qemu-system-x86_64', '-nodefaults', '-display', 'none', '-serial', 'file:/dev/stdout'],
     ...(canUseKvm() ? KVM : EMULATION),
-    ...['-machine', 'q35', '-smp', '2', '-m', '2G'],
+    // The least memory that the manual asks of a host. An OOM kill is a warning in the journal, and fails the scenario.
+    ...['-machine', 'q35', '-smp', '2', '-m', '1G'],
     ...['-kernel', kernel, '-initrd', initrd, '-append', KERNEL_ARGUMENTS],
     // This machine's page cache survives the guest's power cut, so the disk need not pass its flushes on.
     ...['-drive', `file=${image},format=raw,if=virtio,cache=unsafe`],
