@@ -1,6 +1,6 @@
 /**
  * Limits for alerting. An incident groups the health problems that have one cause, and a silence suppresses alerts for
- * a time, as in Alertmanager. docs/internals/alerts.md explains them.
+ * a time, as in Alertmanager. docs/internals/monitoring.md explains them.
  */
 export const incidentLimits = {
   /**

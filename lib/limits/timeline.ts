@@ -3,7 +3,7 @@ import { DAY } from '../clock.js';
 const MIB = 2 ** 20;
 
 /**
- * Limits of the timeline, and of the databases in which a manager keeps such history. docs/internals/timeline.md
+ * Limits of the timeline, and of the databases in which a manager keeps such history. docs/internals/monitoring.md
  * explains them.
  */
 export const timelineLimits = {

@@ -1,8 +1,8 @@
 const MIB = 2 ** 20;
 
 /**
- * Limits of the stored history of the resource usage (metrics) of nodes and services. docs/internals/usage.md explains
- * them.
+ * Limits of the stored history of the resource usage (metrics) of nodes and services. docs/internals/monitoring.md
+ * explains them.
  */
 export const usageLimits = {
   /**
