@@ -6,7 +6,8 @@ import { VERSION } from '../../lib/version.js';
 import { CHECKOUT } from './programs.js';
 import { PREVIOUS_RELEASE } from './release.js';
 
-test('the release from which CI upgrades is the one before this version in the changelog', () => {
-  const versions = readFileSync(join(CHECKOUT, 'CHANGELOG.md'), 'utf8').match(/(?<=^## )\d+\.\d+\.\d+$/gm);
-  assert.deepEqual(versions?.slice(0, 2), [VERSION, PREVIOUS_RELEASE.version]);
+test('the changelog has only this version, for the release from which CI upgrades', () => {
+  const changelog = readFileSync(join(CHECKOUT, 'CHANGELOG.md'), 'utf8');
+  assert.deepEqual(changelog.match(/(?<=^## ).*/gm), [VERSION]);
+  assert.equal(/a swarm that runs (\S+)\./.exec(changelog)?.[1], PREVIOUS_RELEASE.version);
 });

@@ -13,11 +13,14 @@ export function buildReleaseNotes(changelog: string, version: string, repository
 curl -fsSL ${buildDownloadsUrl(repository, version)}/install.sh | sh
 \`\`\`
 
-See [other ways to install, and how to verify a release](docs/guides/install.md#install-the-program). Before you upgrade past an earlier release, read [its notes](docs/reference/upgrade-notes.md).
+See [other ways to install, and how to verify a release](docs/guides/install.md#install-the-program).
 
 ${unwrapped(section)}
 `;
-  return notes.replace(/\]\((?!\w+:)/g, () => `](${repository}/blob/${formatReleaseTag(version)}/`);
+  return notes.replace(
+    /\]\((?!\w+:)(#?)/g,
+    (_, hash: string) => `](${repository}/blob/${formatReleaseTag(version)}/${hash && 'CHANGELOG.md#'}`,
+  );
 }
 
 /** The forge would show each line end of a list item. */

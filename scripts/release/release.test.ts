@@ -55,6 +55,7 @@ test('the notes are those of this version, with links into its tag', () => {
     '# Changelog\n\n## 2.0.0\n\n- A [guide](docs/a.md), and\n  [more](https://b.test).\n\n## 1.0.0\n\n- Old.\n';
   const last = buildReleaseNotes(changelog, '2.0.0', 'https://a.test/us').split('\n').at(-2);
   assert.equal(last, '- A [guide](https://a.test/us/blob/v2.0.0/docs/a.md), and [more](https://b.test).');
+  assert.match(buildReleaseNotes('\n## 2.0.0\n[a](#b)', '2.0.0', 'us'), /\[a]\(us\/blob\/v2\.0\.0\/CHANGELOG\.md#b\)/);
   assert.throws(() => buildReleaseNotes(changelog, '2.0.1', ''), /has no section "2.0.1"/);
   assert.match(buildReleaseNotes(readFileSync(join(ROOT, 'CHANGELOG.md'), 'utf8'), VERSION, ''), /^- /m);
 });
