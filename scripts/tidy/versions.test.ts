@@ -32,3 +32,10 @@ test("versions: the last two releases, addresses, numbers and other programs' ve
   const texts = [LAST_RELEASE.version, VERSION, '0.0.0.0:2377', '10.0.0.1', 'within 0.25 s', 'restic since 0.18.0'];
   assert.equal(count('agent/a.ts', texts.join('\n')), 0);
 });
+
+test('versions: the upgrade notes name any version, the changelog the last release, and other pages only this one', () => {
+  const text = `Since 0.17, it waits.\nWith ${LAST_RELEASE.version}, it fails.\nAll nodes run ${VERSION}, in less than 0.15 s.`;
+  for (const path of ['README.md', 'docs/guides/a.md', 'sim/README.md']) assert.equal(count(path, text), 2, path);
+  assert.equal(count('CHANGELOG.md', text), 1);
+  assert.equal(count('docs/reference/upgrade-notes.md', text), 0);
+});
