@@ -13,7 +13,7 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
 
 export const INTRODUCTION = `Run containers on many machines as if they were one machine
 
-Example (the manual's tutorial leads on to production):
+Example (the manual's tutorial explains each step):
   export SWARM_HOST=ssh://root@host-1
   swarm init                        # make a swarm on that host
   swarm stack deploy --build shop   # build and deploy ./compose.yaml

@@ -78,7 +78,6 @@ test('guides: the output that they show is what their commands print', async (t)
   await chapter('a new swarm', async () => {
     await cluster.agreed(NODES);
     await runAndCompare('install.md', 'Check the result:');
-    assertShownIn('tutorial.md', '## 1. Make the swarm', await type('swarm node ls'));
     await runAndCompare('recovery.md', '## Back up the managers');
     await type('rm swarm-backup; mkdir -p old/shop/html; echo hats >old/shop/html/index.html');
     await type('cat >old/shop/compose.yaml', COMPOSE_PROJECT);
@@ -161,7 +160,7 @@ test('guides: the output that they show is what their commands print', async (t)
 
   await chapter('a lost host', async () => {
     await untilPrints('swarm volume backup shop_db', /stored/);
-    assertShownIn('tutorial.md', '## 8. Watch the shop', await untilWell());
+    await untilWell();
     lostHost = (await type(`swarm service ps -f desired-state=running --format '{{.Node}}' shop_db`)).trim();
     await lab.powerOff(lostHost);
     assertShownIn('monitoring.md', '## Cluster health', await untilPrints('swarm status', /swarm node restore/));

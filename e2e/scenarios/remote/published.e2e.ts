@@ -5,7 +5,6 @@ import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import test from 'node:test';
 import { VERSION } from '../../../lib/version.js';
-import { ACCESS_KEY_ID, S3Store, SECRET_ACCESS_KEY } from '../../backups/s3.js';
 import { haproxyImage } from '../../images/haproxy.js';
 import { archiveOf } from '../../images/image.js';
 import { loadImage } from '../../images/load.js';
@@ -32,7 +31,7 @@ const REPOSITORY = `http://127.0.0.1:${PORT}`;
 const SHOP = 'shop.example.com';
 
 test('published: a laptop without Node.js installs a release, and takes the example shop to bare servers', async (t) => {
-  const software = await available(t, Promise.all([minimalDebian(), postgresImage(), resticImage(), haproxyImage()]));
+  const software = await available(t, Promise.all([minimalDebian(), postgresImage(18), resticImage(), haproxyImage()]));
   if (!software) return;
   const [debian, ...images] = software;
   const forge = dirname(folder(t)('index.html'));
@@ -41,9 +40,8 @@ test('published: a laptop without Node.js installs a release, and takes the exam
   await must(['install', '-D', '-t', join(forge, 'releases/latest/download'), join(files, 'install.sh')]);
   const lab = await Lab.up({ name: `published-${process.pid}`, hosts: 3, owned: true });
   t.after(() => lab.down());
-  const outside = await available(t, Promise.all([startPebble(lab, LAPTOP), S3Store.start(lab, LAPTOP)]));
-  if (!outside) return;
-  const [pebble, s3] = outside;
+  const pebble = await available(t, startPebble(lab, LAPTOP));
+  if (!pebble) return;
   // The servers boot with the authority's name server.
   const user = await Customer.of(lab, debian, readFileSync(join(files, `swarm-ts-${VERSION}.tgz`)));
   await pebble.setName(SHOP, [lab.address('h1'), lab.address('h2')]);
@@ -70,16 +68,10 @@ test('published: a laptop without Node.js installs a release, and takes the exam
       await Promise.all(user.servers.map((server) => server.must(['docker', 'load'], { input })));
     }
     await loadImage(lab, images[0], [LAPTOP]);
-    const addTarget = printedIn('tutorial.md', '## 3. Add a place for backups')
-      .replace('s3:https://s3.example.com/backups', s3.address)
-      .replace('your-key-id', ACCESS_KEY_ID)
-      .replace('your-secret-key', SECRET_ACCESS_KEY);
     await type(`docker tag ${LOCAL_IMAGE} busybox:musl
       swarm update --dispatcher-heartbeat 10s ${pebble.flags.join(' ')}
       cp -r "${CHECKOUT}/stackfiles/examples/shop/." .
-      sed -i /x-standby/d compose.yaml
-      ${printedIn('tutorial.md', '### Store the variables')}
-      ${addTarget}
+      ${printedIn('tutorial.md', 'Use your own domain:')}
       swarm stack deploy --build`);
     const curl = `curl -fsS --cacert /run/lab/pebble-root.pem --resolve ${SHOP}:443:${lab.address('h2')} https://${SHOP}/`;
     await until('the shop has its certificate', async () => (await user.try(curl)).code === 0, { everyMs: 500 });

@@ -1,5 +1,5 @@
 # The shop needs only psql and a web server, so the build installs no packages.
-FROM postgres:15
+FROM postgres:18
 COPY --from=busybox:musl /bin/busybox /usr/local/bin/httpd
 COPY shop /usr/local/bin/
 RUN chmod 755 /usr/local/bin/shop \
