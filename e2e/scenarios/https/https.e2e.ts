@@ -2,13 +2,23 @@
 // Software: current
 // Promise: HTTPS by one line
 // Failure: a release answers its visitors with errors
-/** The beginning of the guide on HTTPS, as it is printed, with the real proxy and Debian's pebble. */
+/** The beginnings of the guide on HTTPS and of the README, as printed, with the real proxy and Debian's pebble. */
 import assert from 'node:assert/strict';
+import { dirname } from 'node:path';
 import test from 'node:test';
-import { endWell, NODES, OUTSIDE, Site } from '../../routes/site.js';
+import { loadImage } from '../../images/load.js';
+import { postgresImage } from '../../images/postgres.js';
+import { resticImage } from '../../images/restic.js';
+import { until } from '../../lab/run.js';
+import { endWell, NODES, OUTSIDE, SHOP, Site } from '../../routes/site.js';
+import { available } from '../available.js';
 import { chapters } from '../chapters.js';
 import { folder } from '../folder.js';
-import { assertShownIn } from '../printed.js';
+import { assertShownIn, printedIn } from '../printed.js';
+
+/** The README leaves the app to the reader. This one shows its version. */
+const DOCKERFILE = `FROM shop/web:2
+ENV VERSION=one`;
 
 test('https: one line serves a website at every node', async (t) => {
   const site = await Site.prepare(t);
@@ -78,5 +88,37 @@ test('https: one line serves a website at every node', async (t) => {
     await deploy(2, '');
     await assert.rejects(deploy(3, ''), /app_worker: it waits for service app_web-pre-deploy, which has failed/);
     assert.match(await cluster.swarm('exec', 'app_worker', 'env'), /^V=2$/m);
+  });
+
+  await chapter("the README's file gets HTTPS, a deploy without downtime and a backup, with nothing set", async () => {
+    const images = await available(t, Promise.all([postgresImage(18), resticImage()]));
+    if (!images) return;
+    await Promise.all(images.map((image) => loadImage(cluster.lab, image, NODES)));
+    await cluster.swarm('stack', 'rm', 'shop', 'app');
+    const writeProject = folder(t);
+    const name = 'readme.example.com';
+    await site.point(name);
+    writeProject('.env', 'DB_PASSWORD=secret');
+    writeProject('Dockerfile', DOCKERFILE);
+    const file = printedIn('../../README.md', '# swarm-ts', 'yaml').replace(SHOP, name);
+    const project = dirname(writeProject('compose.yaml', file));
+    // As on a laptop, only the command sees the project at its path.
+    const deployProject = (edit: string): Promise<string> => {
+      const script = `mount --bind ${project} /mnt; cd /mnt; ${edit}; swarm stack deploy --build hats`;
+      return cluster.lab.must('h1', ['unshare', '--mount', 'sh', '-ec', script]);
+    };
+    await deployProject(':');
+    await site.certificates(name);
+
+    const load = await site.visit('h2', { site: name, rate: 10 });
+    await load.answers(5);
+    await deployProject('sed -i s/one/two/ Dockerfile');
+    await load.more(5);
+    const [summary] = await endWell([load]);
+    assert.deepEqual(Object.keys(summary?.versions ?? {}).sort(), ['one', 'two']);
+
+    const isBackedUp = async () => (await cluster.volumes()).some(({ backup_status }) => backup_status.last_good_at);
+    await until('the first backup comes by itself', isBackedUp, { everyMs: 3000 });
+    assert.match((await cluster.trySwarm('status')).stdout, /backup on another host\): hats_db/);
   });
 });
