@@ -67,7 +67,7 @@ export function resolvePlatform({ machine, glibc }: RuntimeFacts): NodejsPlatfor
   const platform = PLATFORM_BY_MACHINE.get(machine);
   if (platform !== undefined && glibc !== undefined && !isOlderVersion(glibc, OLDEST_GLIBC)) return platform;
   const library = glibc === undefined ? 'a system without glibc' : `glibc ${glibc}`;
-  const install = `Install Node.js ${OLDEST_NODEJS} or later from its distribution, such as with "apk add nodejs"`;
+  const install = `Install Node.js ${OLDEST_NODEJS} or later from its distribution. On Alpine, "apk add nodejs" needs release 3.25`;
   return { why: `swarm-ts has none for ${platform === undefined ? machine : library}. ${install}` };
 }
 
