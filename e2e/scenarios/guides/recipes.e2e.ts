@@ -117,8 +117,8 @@ test('recipes: a home server, a login, a 502, a lost file, and the way back to C
     await writeStack(SHOP);
     await type('swarm stack deploy shop');
     await untilAnswers('shop', /502$/);
-    await type(`${printedIn('bad-gateway.md', '## Find the cause').trim()} || test $? = 1`);
-    await runAndCompare('bad-gateway.md', 'what the app has printed:');
+    await type(`${printedIn('troubleshooting.md', '# Troubleshooting').trim()} || test $? = 1`);
+    await runAndCompare('troubleshooting.md', 'what the app has printed:');
   });
 
   const inApp = (script: string): Promise<string> => type('swarm exec -i shop_web sh -e', script);
