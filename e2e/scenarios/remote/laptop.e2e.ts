@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { parse } from 'yaml';
+import { OLDEST_NODEJS } from '../../../host/nodejs-version.js';
 import { must } from '../../../lib/assert.js';
 import { BARE_PATH, makeBare } from '../../lab/bare.js';
 import { Lab } from '../../lab/lab.js';
@@ -143,7 +144,10 @@ test('laptop: a cluster, a deploy with builds and a rollback from another machin
   await chapter('the one for GitLab builds the same files without a cache, and restarts nothing', async () => {
     const before = await tasks();
     await type('touch web/version');
-    const { deploy } = parse(printed('### GitLab', 'yaml')) as { deploy: { variables: Variables; script: string[] } };
+    const { deploy } = parse(printed('### GitLab', 'yaml')) as {
+      deploy: { image: string; variables: Variables; script: string[] };
+    };
+    assert.ok(Number(/^node:(\d+)/.exec(deploy.image)?.[1]) >= OLDEST_NODEJS, deploy.image);
     const known = { GITLAB_USER_LOGIN: 'ana', CI_COMMIT_SHORT_SHA: 'decade' };
     const env = { SWARM_CREDENTIALS: credentials, ...filledIn(deploy.variables, known) };
     await runJob(deploy.script.map((run) => ({ run, env })));
