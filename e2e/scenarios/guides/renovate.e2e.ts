@@ -5,7 +5,7 @@ import test from 'node:test';
 import { LabGitServer } from '../../lab/git-server.js';
 import { Registry } from '../../lab/registry.js';
 import { Cluster } from '../cluster.js';
-import { assertShownIn, printedIn } from '../printed.js';
+import { printedIn } from '../printed.js';
 import { awaitCommit } from '../stacks/followed-shop.js';
 
 test('renovate: a commit with a new tag or digest deploys that image', async (t) => {
@@ -13,7 +13,7 @@ test('renovate: a commit with a new tag or digest deploys that image', async (t)
   const { lab } = cluster;
   const [git, registry] = [await LabGitServer.start(lab, 'h2'), await Registry.start(lab, 'h2', { login: false })];
   const type = (mark: string): Promise<string> =>
-    lab.must('h1', ['sh', '-ec', printedIn('renovate.md', mark).replace('git@example.com:acme/shop.git', git.sshUrl)]);
+    lab.must('h1', ['sh', '-ec', printedIn('git.md', mark).replace('git@example.com:acme/shop.git', git.sshUrl)]);
   const commitImage = async (subject: string, tag: string, build: string): Promise<string> => {
     const name = await registry.push(`web:${tag}`, build, '/run/lab/docker');
     const accept = 'Accept: application/vnd.docker.distribution.manifest.v2+json';
@@ -27,7 +27,7 @@ test('renovate: a commit with a new tag or digest deploys that image', async (t)
     const image = `${name}@${/sha256:\w+/.exec(manifest)?.[0]}`;
     return git.push(subject, {
       'compose.yaml': `services: { web: { image: '${image}', command: sleep 1d, init: true } }`,
-      'renovate.json': printedIn('renovate.md', 'as `renovate.json`:', 'json'),
+      'renovate.json': printedIn('git.md', 'as `renovate.json`:', 'json'),
     });
   };
   const assertRuns = async (commit: string, build: string): Promise<void> => {
@@ -37,10 +37,11 @@ test('renovate: a commit with a new tag or digest deploys that image', async (t)
   };
 
   const first = await commitImage('Pin dependencies', '1.0', 'first');
-  await git.authorize(/^ssh-ed25519 .*/m.exec(await type('prints to the repository:'))?.[0] ?? '');
+  await git.authorize(/^ssh-ed25519 .*/m.exec(await type('## Follow a branch'))?.[0] ?? '');
   await cluster.swarm('stack', 'follow', 'shop', '--interval', '2s');
   await assertRuns(first, 'first');
   await assertRuns(await commitImage('Update web Docker digest', '1.0', 'rebuilt'), 'rebuilt');
   await assertRuns(await commitImage('Update web Docker tag to v1.1', '1.1', 'next'), 'next');
-  assertShownIn('renovate.md', 'The history names the commit:', await type('The history names the commit:'));
+  const history = await cluster.swarm('stack', 'history', 'shop');
+  assert.match(history, /^3 .* git \(Ana\) +deploy +succeeded +web +\w{7} Update web Docker tag/m);
 });
