@@ -200,7 +200,7 @@ const serviceFields = {
   ipc: field(namespace('none', 'private', 'shareable'), 'The IPC namespace of the container.'),
   isolation: unsupported('it is for Windows containers'),
   labels: field(mapOrPairs(''), 'Labels of the containers. Those of the service are under `deploy`.'),
-  links: field(asWritten, 'Each `SERVICE:ALIAS` gives that service another name, and by default implies `depends_on`.'),
+  links: field(asWritten, 'Each `SERVICE:ALIAS` gives that service another name, and implies `depends_on`.'),
   logging: field(withZero(logging), 'Where the output of the containers goes.'),
   mac_address: ignored(asWritten, 'The cluster gives each task its address.'),
   network_mode: field(
