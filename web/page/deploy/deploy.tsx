@@ -27,7 +27,7 @@ import { withSubmission } from './draft-state.js';
 import * as draft from './draft.js';
 import { FileList } from './file-list.js';
 import { fromBase64, withText } from './files.js';
-import { readDroppedItems } from './folder.js';
+import { readDroppedItems } from './dropped-items.js';
 import { completeDraft, importFiles } from './import-files.js';
 import { DiagnosticList } from './diagnostics.js';
 import { PatchDialog } from './patch.js';

@@ -157,9 +157,7 @@ export function findUploadLimitError(sizes: readonly number[]): string {
   const advice = 'For more, use "swarm stack deploy"';
   if (sizes.length > maxFiles) return `the web UI accepts at most ${maxFiles} files and folders. ${advice}`;
   const totalBytes = sizes.reduce((all, size) => all + size, 0);
-  return totalBytes > maxBytes
-    ? `the web UI accepts at most ${formatSize(maxBytes)} in total. ${advice}`
-    : '';
+  return totalBytes > maxBytes ? `the web UI accepts at most ${formatSize(maxBytes)} in total. ${advice}` : '';
 }
 
 export const fromBase64 = (data: string): Uint8Array<ArrayBuffer> =>

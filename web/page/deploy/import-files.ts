@@ -64,9 +64,10 @@ async function readComposeFiles(folder: LocalFolder): Promise<DraftFile[]> {
   const found = await findFilesInFolder(folder, deployed);
   if (found.length > 0 && found.length === deployed.length)
     return (await readWithinLimits(found, [])).map((file) => ({ ...file, isCompose: true }));
-  const entries = await folder
-    .list('.')
-    .catch(() => void (draft.importError.value = 'the browser cannot read this folder'));
+  const entries = await folder.list('.').catch(() => {
+    draft.importError.value = 'the browser cannot read this folder';
+    return [];
+  });
   const names = (entries ?? []).flatMap(({ name, isFolder }) => (isFolder ? [] : name));
   const defaults = findDefaultComposeFiles(names);
   const yamlFiles = await readWithinLimits(
