@@ -8,7 +8,7 @@ import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { dirname, join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { promisify } from 'node:util';
-import { replaceCostlyKey } from '../agent/backups/held/key.js';
+import { writeEmptyRepository } from '../agent/backups/held/create.js';
 import { HolderClient, spliceStreams, type LinkToHolder } from '../agent/backups/held/link.js';
 import { RepositorySocket } from '../agent/backups/held/socket.js';
 import { TestHolder } from '../agent/holder/testing/holder.js';
@@ -116,8 +116,7 @@ test('relay: restic backs up through a manager, and restores on another node and
     await promisify(execFile)(program, ['--no-cache', ...args], { cwd, env }).finally(() => socket.close());
   };
   await during('backup-store', 'writer', 'r1', async (grant) => {
-    await restic('writer', grant, 'init');
-    await replaceCostlyKey(connectAs('writer', grant), PASSWORD);
+    await writeEmptyRepository(connectAs('writer', grant), PASSWORD);
     await restic('writer', grant, 'backup', 'data');
     await restic('writer', grant, 'check', '--read-data');
   });
@@ -148,7 +147,7 @@ test('relay: a grant is for one node, one repository and one call, and a reader 
   await during('backup-list', 'writer', 'own', async (grant) => {
     const client = connectAs('writer', grant);
     assert.equal(String(await client.send('GET', '/config')), 'own');
-    await assert.rejects(client.send('DELETE', '/config'), /may only read/);
+    await assert.rejects(client.deleteSnapshot('0'.repeat(64)), /may only read/);
     for (const path of ['/../other/config', '/info', '/calls/holder-measure'])
       await assert.rejects(client.send('GET', path), /Not Found/);
     await assert.rejects(connectAs('stranger', grant).send('GET', '/config'), away);

@@ -78,7 +78,7 @@ export class FolderCluster extends VolumeStore {
     const procedures = {
       restore: createRestoreProcedure(options),
       move: createMoveProcedure(callNode, options.pullOrCopy),
-      'set backup': createSetBackupProcedure(callNode),
+      'set backup': createSetBackupProcedure(callNode, 'h1'),
       'set restore': createSetRestoreProcedure(options),
     };
     this.api = apiWith({ ...options, filesets: () => filesets });
