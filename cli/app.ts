@@ -10,7 +10,7 @@ import type { Random } from '../lib/random.js';
 import type { LocalNodeClient } from '../proto/gen/swarm/v1/LocalNode.js';
 import type * as Clients from './cluster-client.js';
 import type { HostCheckFinding } from '../host/check-types.js';
-import type { PauseWatchingClient } from './follow-pauses.js';
+import type { PauseWatch } from './follow-pauses.js';
 import type { CallTimeouts } from './connect.js';
 import { Endpoint } from './endpoint/endpoint.js';
 import {
@@ -124,7 +124,7 @@ export class App {
   #target: ConnectionTarget | undefined;
   #endpoint: Endpoint | undefined;
   #clients: typeof Clients | undefined;
-  #cluster: PauseWatchingClient | undefined;
+  #cluster: (Clients.ClusterClient & PauseWatch) | undefined;
   #local: LocalNodeClient | undefined;
 
   constructor(io: Io) {

@@ -37,7 +37,7 @@ import type { ListMethod } from '../proto/rpc/lists.js';
 import type { DeployContext } from '../client/context.js';
 import { callAfterScheduledBackup } from './backup-wait.js';
 import { callUnary, type UnaryCallOptions } from './call.js';
-import { withPauseWatch, type PauseWatchingClient } from './follow-pauses.js';
+import { withPauseWatch, type PauseWatch } from './follow-pauses.js';
 import { toStreamError } from './clients.js';
 
 // Re-exported so that `App` loads all clients with one dynamic import: each import is another bundle file to read at
@@ -205,7 +205,7 @@ export function createClusterClient(control: ControlClient, send = callUnary): C
 }
 
 /** Only a command waits for scheduled backups. In the web UI, nobody could see or interrupt that wait. */
-export const createCommandClient = (control: ControlClient): PauseWatchingClient =>
+export const createCommandClient = (control: ControlClient): ClusterClient & PauseWatch =>
   withPauseWatch(createClusterClient(control, callAfterScheduledBackup));
 
 /** Fills in the default values of the stored objects in a response: either the response itself, or its fields. */

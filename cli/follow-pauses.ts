@@ -2,7 +2,7 @@
 import type { ClusterMethod } from '../model/cluster-api.js';
 import { watchForPauses } from '../model/follow/pause.js';
 import { createWarning, type Warning } from '../model/warnings/warning.js';
-import type { ClusterClient } from './cluster-client.js';
+import type { StackFollow } from '../proto/types.js';
 
 /** Those in which manager/services/follows/guard.ts may find a change by hand. A deploy's plan already tells of it. */
 const PAUSING_METHODS = [
@@ -14,12 +14,16 @@ const PAUSING_METHODS = [
   'restoreVolume',
 ] as const satisfies readonly ClusterMethod[];
 
-export interface PauseWatchingClient extends ClusterClient {
+interface PausingClient extends Record<(typeof PAUSING_METHODS)[number], unknown> {
+  listStackFollows(request: { stack: string }, options: { notice: string }): Promise<{ follows: StackFollow[] }>;
+}
+
+export interface PauseWatch {
   /** For the end of the command. */
   listPauseWarnings(): Promise<Warning[]>;
 }
 
-export function withPauseWatch(client: ClusterClient): PauseWatchingClient {
+export function withPauseWatch<Client extends PausingClient>(client: Client): Client & PauseWatch {
   const watch: { listNewPauses?: () => Promise<string[]>; hasChanged?: boolean } = {};
   const fetchFollows = async () => (await client.listStackFollows({ stack: '' }, { notice: '' })).follows;
   const methods = PAUSING_METHODS.map((method) => {

@@ -41,7 +41,12 @@ export async function createMasterKey(password: string): Promise<{ key: Buffer; 
 
 /** Returns a file with the same master key. Undefined if the password does not open `file`, or its format is unknown. */
 export async function rewrapKey(file: string, password: string): Promise<string | undefined> {
-  const masterKey = await openKeyFile(file, password).catch(() => undefined);
+  let masterKey: Buffer | undefined;
+  try {
+    masterKey = await openKeyFile(file, password);
+  } catch {
+    return undefined; // restic then gets the file itself, and says what is wrong with it
+  }
   return masterKey && formatCheapKeyFile(masterKey, password);
 }
 

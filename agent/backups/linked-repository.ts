@@ -8,9 +8,11 @@ import { getErrorMessage } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { Mutex } from '../../lib/mutex.js';
 import { raceWithAbort, runWithTimeout } from '../../lib/timeout.js';
+import type { BackupTargetSpec } from '../../proto/types.js';
 import { streamExec } from '../exec/exec.js';
 import { computeFileName, rewrapKey } from './key-file.js';
-import type { ResticContainer } from './restic-container.js';
+import type { ResticContainerLayout } from './target-access.js';
+import type { ToolContainer } from './tool-container.js';
 
 const END_OF_KEYS = 'end';
 /** A key file has about 500 bytes. Each costs one scrypt, so restic itself must try any further ones. */
@@ -58,7 +60,7 @@ const cheapKeys = new CheapKeyCache();
  * and reports what is wrong with it, if anything.
  */
 export async function linkRepository(
-  container: ResticContainer,
+  container: ToolContainer & { layout: ResticContainerLayout; target: BackupTargetSpec },
   folder: string,
   callerSignal: AbortSignal,
 ): Promise<'linked' | 'missing' | 'failed'> {

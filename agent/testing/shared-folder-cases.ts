@@ -5,7 +5,7 @@ import * as fs from 'node:fs';
 import { dirname, join } from 'node:path';
 import test from 'node:test';
 import { must } from '../../lib/assert.js';
-import { SystemClock } from '../../lib/clock.js';
+import { SystemClock, type Cancel } from '../../lib/clock.js';
 import { hasCode } from '../../lib/errors.js';
 import { silentLog } from '../../lib/log.js';
 import type { MountInput } from '../../proto/gen/swarm/v1/Mount.js';
@@ -71,8 +71,14 @@ void test('a folder and a link that change places all the time never give the ou
     fs.renameSync(at('share/other'), at('share/films'));
     fs.renameSync(at('share/spare'), at('share/other'));
   };
-  const timer = setInterval(swap, 1);
-  t.after(() => clearInterval(timer));
+  const clock = new SystemClock();
+  let cancel: Cancel;
+  const keepSwapping = (): void => {
+    swap();
+    cancel = clock.after(1, keepSwapping);
+  };
+  keepSwapping();
+  t.after(() => cancel());
   for (let pinned = 0; pinned < 10;) {
     const source = await mount('share/films').catch((error: unknown) =>
       assert.ok(hasCode(error, 'SHARED_PATH_UNUSABLE')),

@@ -17,7 +17,11 @@ export const isChangeKey = (key: string): boolean => /^(stack|service)\/.*\/\d+$
 export const isRolloutOutcome = ({ rule }: Pick<HealthProblem, 'rule'>): boolean =>
   rule.topic === 'deploy' || rule.topic === 'update';
 
-export function buildProblemKey(subject: HealthSubject, { rule, occurrence }: Pick<HealthProblem, 'rule' | 'occurrence'>, { view }: HealthContext): string {
+export function buildProblemKey(
+  subject: HealthSubject,
+  { rule, occurrence }: Pick<HealthProblem, 'rule' | 'occurrence'>,
+  { view }: HealthContext,
+): string {
   const key = toSubjectKey(subject, occurrence === undefined ? rule.topic : `${rule.topic}:${occurrence}`);
   return isRolloutOutcome({ rule }) ? `${key}/${findLastChangeNumber(subject, view)}` : key;
 }

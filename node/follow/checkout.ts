@@ -87,7 +87,14 @@ export class LocalRepository {
     const result = await runProgram(this.#host, argv, {
       cwd: files,
       // The index describes one checkout, and the repository outlasts that.
-      env: { ...GIT_ENV, HOME: repository, GIT_DIR: repository, GIT_WORK_TREE: files, GIT_INDEX_FILE: `${listings}/index`, ...env },
+      env: {
+        ...GIT_ENV,
+        HOME: repository,
+        GIT_DIR: repository,
+        GIT_WORK_TREE: files,
+        GIT_INDEX_FILE: `${listings}/index`,
+        ...env,
+      },
       timeout: limits.follow_fetch_ms,
       signal: this.#signal,
     });

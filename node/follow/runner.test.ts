@@ -85,7 +85,10 @@ test('a checkout has only the files of the commit, for all users, and its texts 
   assert.deepEqual([readdirSync(files), readFileSync(join(files, 'index.html'), 'utf8')], [['index.html'], 'hello']);
   assert.equal(statSync(join(files, 'index.html')).mode & 0o777, 0o644);
   await checkout.remove();
-  assert.deepEqual([readdirSync(join(root, 'checkouts'), { recursive: true }), readdirSync(join(root, 'run'))], [['.repositories'], []]);
+  assert.deepEqual(
+    [readdirSync(join(root, 'checkouts'), { recursive: true }), readdirSync(join(root, 'run'))],
+    [['.repositories'], []],
+  );
 });
 
 test('a longer name that ends with that of the branch is another branch', async (t) => {
