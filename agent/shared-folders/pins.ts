@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, readdir, readFile, realpath, rmdir, writeFile, type FileHandle } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { dirname, join, parse } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { getErrorMessage, SwarmError } from '../../lib/errors.js';
 import { isWithin } from '../../model/host-paths/binds.js';
@@ -22,8 +22,11 @@ export interface PinRequest {
 const PROPAGATION = { 'read-only': ['--make-rprivate'], writable: ['--make-rslave'], shared: [] };
 const PIN_PREFIX = /^\/.*-mounts\/[0-9a-z]{25}\/\d+(?=\/)/;
 
-/** `tasksDir` is the folder for the tasks' secrets, such as /run/swarm/tasks. */
-export const getPinsFolder = (tasksDir: string): string => `${dirname(tasksDir)}-mounts`;
+/** Returns /run/.swarm-mounts for /run/swarm/tasks, the folder for the tasks' secrets. */
+export function getPinsFolder(tasksDir: string): string {
+  const { dir, base } = parse(dirname(tasksDir));
+  return join(dir, `.${base}-mounts`);
+}
 
 /** Returns the host path behind the source of a container's mount. */
 export const toHostPath = (source: string): string => source.replace(PIN_PREFIX, '');

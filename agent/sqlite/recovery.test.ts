@@ -94,7 +94,7 @@ class MockHost {
     const Subpath = this.#subpath;
     const mount = Subpath
       ? { Type: 'volume', Name: 'volume', Source: join(this.root, 'volume') }
-      : { Type: 'bind', Source: (isPinned ? `/run/swarm-mounts/${'a'.repeat(25)}/0` : '') + this.file };
+      : { Type: 'bind', Source: (isPinned ? `/run/.swarm-mounts/${'a'.repeat(25)}/0` : '') + this.file };
     return {
       Id,
       Name: `/app.1.${Id}`,

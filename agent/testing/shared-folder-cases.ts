@@ -1,6 +1,6 @@
 /** The cases of shared-folders/guard.test.ts. Run this in a mount namespace, with an empty folder as its argument. */
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import { dirname, join } from 'node:path';
 import test from 'node:test';
@@ -61,6 +61,13 @@ void test('a pin keeps its folder or file when a link takes the place', async ()
     await assert.rejects(mount(path), LINK_REFUSED);
     assert.equal(fs.existsSync(source), false);
   }
+});
+
+void test("a user who deletes all that is named like the swarm's folders deletes no shared file", async () => {
+  const { at, mount } = await setUp();
+  await mount('share/films');
+  spawnSync('sh', ['-c', 'rm -rf "$0"*', at('run/swarm')]);
+  assert.equal(read(at('share/films/file')), 'share/films');
 });
 
 void test('a folder and a link that change places all the time never give the outside', async (t) => {

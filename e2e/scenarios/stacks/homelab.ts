@@ -106,7 +106,7 @@ export async function followHomelab(t: TestContext, cluster: Cluster, git: LabGi
     await cluster.swarm(...withdraw);
     assert.match(await cluster.swarm('stack', 'share', 'notes'), /^STACK.*\nnotes +path:\S+conf:ro +read-only\n$/);
     for (const stack of Object.keys(STACKS)) await cluster.swarm('stack', 'follow', stack, '--stop');
-    await until('h1 has no pins', async () => (await onHost('ls /run/swarm-mounts')) === '');
+    await until('h1 has no pins', async () => (await onHost('ls /run/.swarm-mounts')) === '');
     assert.equal(await onHost('cat /srv/media/moved/file /srv/apps/notes/uploads/file'), 'a film\na setting\n');
   });
 }
