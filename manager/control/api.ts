@@ -260,7 +260,7 @@ function createHandlers(options: ClusterApiOptions): Handlers {
     endRun: ({ id }) => endRun(options, id),
 
     listStackVariables: ({ stack }) => listVariables(store.view, stack),
-    getBuildSecrets: (request) => ({ values: readBuildSecrets(store.view, request) }),
+    getBuildSecrets: async (request) => ({ values: await readBuildSecrets(store, request) }),
     setStackVariables: (request, { author }) => setVariables(options, request, author),
 
     listRemovedStacks: () => ({ stacks: stacks.listRemoved() }),

@@ -147,6 +147,7 @@ const SENTENCES: Readonly<Record<EntryType, SentenceFormatter>> = {
   'leader.elected': (e) => `manager ${getName(e)} became the leader`,
 
   'variables.updated': (e) => describeAction(e, 'changed', `the environment of stack ${getName(e)}`),
+  'variables.read': (e) => `${describeAction(e, 'fetched', getFact(e, 'names'))} for a build of stack ${getName(e)}`,
   'secret.created': (e) => describeAction(e, 'created'),
   'secret.updated': (e) => describeAction(e, 'updated'),
   'secret.removed': (e) => describeAction(e, 'removed'),

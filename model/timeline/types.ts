@@ -61,6 +61,7 @@ type ChangeEntryType =
   | 'manager.reachable'
   | 'leader.elected' // a note; the subject is the node
   | 'variables.updated'
+  | 'variables.read' // a note; names: the variables that a build has got as secrets
   | 'secret.created'
   | 'secret.updated'
   | 'secret.removed'

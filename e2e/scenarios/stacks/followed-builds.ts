@@ -110,6 +110,7 @@ secrets: { npm: { environment: NPM_TOKEN } }`,
     assert.equal(await runIn('tool', 'cat /upper'), TOKEN.toUpperCase());
     const logs = [await follow('--log'), await planByHand()];
     for (const log of logs) assert.match(log, /token \$\{stored:NPM_TOKEN\}/);
+    assert.match(await cluster.swarm('timeline'), /git \(Ana\) fetched NPM_TOKEN for a build of stack site/);
     const images = 'for id in $(docker image ls -q); do docker inspect $id; docker history --no-trunc $id; done';
     const elsewhere = [await lab.must('h1', ['sh', '-ec', images]), ...managers.map((host) => lab.log(host, 'swarmd'))];
     assert.ok(![...logs, ...elsewhere].join().includes(TOKEN), 'the token has leaked');

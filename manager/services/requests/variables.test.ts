@@ -4,6 +4,8 @@ import { SwarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { silentLog } from '../../../lib/log.js';
 import { STACK_LABEL, STANDBY_STACK_LABEL } from '../../../model/labels.js';
+import { describeEntry } from '../../../model/timeline/sentences.js';
+import type { TimelineEntry } from '../../../model/timeline/types.js';
 import { makeNetwork } from '../../../proto/objects.js';
 import { listValueIds } from '../../rules/objects/variables.js';
 import { DeployWorld, shop } from '../../testing/deploys.js';
@@ -47,6 +49,24 @@ test('variables: no other stack can name, read or set them', async () => {
   await assert.rejects(api.getBuildSecrets({ stack: 'bank', names: ['KEY'] }, ci), { code: 'STACK_REFUSED' });
   assert.deepEqual(await api.getBuildSecrets({ stack: 'shop', names: ['KEY'] }, ci), { values: { KEY: 'own' } });
   await assert.rejects(api.getBuildSecrets({ stack: 'shop', names: ['../bank/KEY'] }, ci), { code: 'NOT_FOUND' });
+});
+
+test('variables: the timeline tells who has fetched which for a build, and has no value', async (t) => {
+  const world = await DeployWorld.start();
+  const api = world.api();
+  await api.setStackVariables(request('shop', { NPM_TOKEN: 'psst', OTHER: 'hush' }), localCall());
+  const notes: TimelineEntry[] = [];
+  t.after(
+    world.store.watch(({ origin, notes: written = [] }) => {
+      for (const note of written) notes.push({ ...note, author: origin?.author ?? '' });
+    }),
+  );
+  const holder = { name: 'ci', role: 'deploy', stacks: ['shop'], shared: [] };
+  const ci = { ...localCall(), author: 'ci', caller: { kind: 'user', holder } } as never;
+  const { values } = await api.getBuildSecrets({ stack: 'shop', names: ['NPM_TOKEN'] }, ci);
+  assert.deepEqual(values, { NPM_TOKEN: 'psst' });
+  assert.deepEqual(notes.map(describeEntry), ['ci fetched NPM_TOKEN for a build of stack shop']);
+  assert.doesNotMatch(JSON.stringify(notes), /psst/);
 });
 
 test('variables: a large file is stored whole, and one past a limit not at all', async () => {

@@ -21,6 +21,7 @@ import {
 } from '../../rules/validate/variable-settings.js';
 import { toVariableValue, readStackVariables, type StackVariables } from '../../rules/objects/variables.js';
 import type { StoreView } from '../../store/kinds.js';
+import { writeNotes } from '../../store/origin.js';
 import type { Store } from '../../store/types.js';
 
 interface Options {
@@ -31,16 +32,26 @@ interface Options {
 export const listVariables = (view: StoreView, stack: string): VariableList =>
   describeVariables(readStackVariables(view, stack));
 
-/** Only for a caller who may deploy the stack, and so could have any task print the values. Throws NOT_FOUND. */
-export function readBuildSecrets(view: StoreView, { stack, names }: GetBuildSecretsRequest): Record<string, string> {
-  const { values } = readStackVariables(view, stack);
-  return Object.fromEntries(
+/**
+ * Only for a caller who may deploy the stack, and so could have any task print the values. That caller also writes the
+ * stack's files, so a check of the names against those would prove nothing. No value leaves before the timeline has
+ * who got it. Throws NOT_FOUND.
+ */
+export async function readBuildSecrets(
+  store: Store,
+  { stack, names }: GetBuildSecretsRequest,
+): Promise<Record<string, string>> {
+  const { values } = readStackVariables(store.view, stack);
+  const found = Object.fromEntries(
     names.map((name) => {
       const secret = values.get(name);
       if (!secret) throw swarmError('NOT_FOUND', { kind: 'variable', ref: name });
       return [name, secret.spec.data.toString()];
     }),
   );
+  const subject = { kind: 'variables', id: stack, name: stack };
+  await writeNotes(store, { type: 'variables.read', subject, stack, facts: { names: Object.keys(found).join(', ') } });
+  return found;
 }
 
 /**
