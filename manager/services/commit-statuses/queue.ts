@@ -34,11 +34,16 @@ function describeVerdict({ outcome, summary, errorCode }: CommitVerdict): string
 const isSameStatus = (a: CommitStatus, b: CommitStatus): boolean =>
   a.commit === b.commit && a.state === b.state && a.description === b.description;
 
+/** Names the repository and the branch whose commits get the statuses. */
+export function formatStatusTarget({ spec }: StackFollow): string {
+  const { origin, path } = findWebAddress(spec);
+  return `${origin}/${path.join('/')} ${spec.branch}`;
+}
+
 /** Returns the queue with the present verdicts. A status that is not posted yet gives way to its commit's next one. */
 export function planQueue(follow: StackFollow, now: Millis): CommitStatusQueue | null {
   if (!follow.has_token) return null;
-  const { origin, path } = findWebAddress(follow.spec);
-  const target = `${origin}/${path.join('/')} ${follow.spec.branch}`;
+  const target = formatStatusTarget(follow);
   const stored = follow.status_queue?.target === target ? follow.status_queue : undefined;
   // Until the next poll, the verdicts are about the former branch.
   if (!stored && isCheckRequested(follow)) return null;
@@ -62,6 +67,20 @@ export function planQueue(follow: StackFollow, now: Millis): CommitStatusQueue |
   if (statuses.length === 0) return null;
   const { provider = '', limited_until = '' } = stored ?? {};
   return { target, statuses: statuses.reverse(), provider, limited_until, checks_requested: follow.checks_requested };
+}
+
+/**
+ * Returns the statuses that are left to post when the stack stops following the branch of this record. One that stayed
+ * pending would hold the commit's pipeline at GitLab for ever.
+ */
+export function listFinalStatuses(follow: StackFollow, now: Millis): CommitStatus[] {
+  const description = 'Has no result, since the stack no longer follows this branch';
+  const queue = follow.status_queue && planQueue(follow, now);
+  return (queue?.statuses ?? []).flatMap((status): CommitStatus[] => {
+    if (status.state === 'running' || status.state === 'waiting')
+      return [{ ...status, state: 'cancelled', description }];
+    return status.due_at === '' ? [] : [status];
+  });
 }
 
 /** A time that is further away than any wait was written by a clock that is wrong. */

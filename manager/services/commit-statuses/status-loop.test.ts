@@ -5,7 +5,7 @@ import { limits } from '../../../lib/limits.js';
 import { silentLog } from '../../../lib/log.js';
 import { assertEvery } from '../../../lib/testing/every.js';
 import { describeStatusQueue } from '../../../model/follow/status-queue.js';
-import { FollowWorld } from '../../testing/follows.js';
+import { ANA, FollowWorld } from '../../testing/follows.js';
 import type { StatusPostResult } from './poster.js';
 import { CommitStatusLoop } from './status-loop.js';
 
@@ -15,7 +15,7 @@ const DOWN: StatusPostResult = { ...POSTED, outcome: 'failed', failure: 'it is d
 /** The server is a function. The id of a commit is its tag in hex. */
 class StatusWorld {
   readonly follows: FollowWorld;
-  readonly tries: { at: Millis; stack: string; text: string }[] = [];
+  readonly tries: { at: Millis; stack: string; url: string; text: string }[] = [];
   answer = POSTED;
   confirmLead = (): Promise<void> => Promise.resolve();
   #loop: CommitStatusLoop | undefined;
@@ -39,9 +39,9 @@ class StatusWorld {
     this.#loop = new CommitStatusLoop({
       ...{ store, clock, random, log: silentLog, onFatal: (error) => assert.ifError(error) },
       confirmLead: () => this.confirmLead(),
-      post: ({ id: stack }, { commit, state, description }) => {
+      post: ({ id: stack, spec: { url } }, { commit, state, description }) => {
         const tag = Buffer.from(commit, 'hex').toString().replaceAll('\0', '');
-        this.tries.push({ at: clock.now(), stack, text: `${tag} ${state}: ${description}` });
+        this.tries.push({ at: clock.now(), stack, url, text: `${tag} ${state}: ${description}` });
         return Promise.resolve(this.answer);
       },
     });
@@ -79,6 +79,26 @@ test('each commit gets its verdict once, with the revision or the code, and no l
   follows.head = 'v3';
   await world.pass(120_000);
   assert.deepEqual(world.takeTries(), ['v3 waiting: Waits, since deploys are paused']);
+});
+
+test('no status stays pending when the stack leaves its branch', async () => {
+  const ends = [
+    ({ api }: FollowWorld) => api.unfollowStack({ stack: 'shop' }, ANA),
+    (follows: FollowWorld) => follows.follow({ spec: { url: 'git@example.org:shop.git' } }),
+  ];
+  for (const end of ends) {
+    const world = await StatusWorld.start();
+    await world.follows.push('loses-data', 'awaits_consent');
+    await world.pass(2_000);
+    world.takeTries();
+    world.answer = DOWN;
+    await end(world.follows);
+    await world.pass(600_000);
+    assert.deepEqual(
+      world.tries.map(({ url, text }) => `${url} ${text}`),
+      ['git@example.com:shop.git loses-data cancelled: Has no result, since the stack no longer follows this branch'],
+    );
+  }
 });
 
 test('a server that is down stops no deploy, gets a bounded number of tries, and more on request', async () => {

@@ -11,7 +11,14 @@ import { getClusterLevel } from '../../rules/objects/levels.js';
 import type { StoreEventHandlers } from '../../store/watches.js';
 import { updateFollow } from '../follows/record.js';
 import type { PostCommitStatus } from './poster.js';
-import { computeWait, findNextStatus, planQueue, withPostResult } from './queue.js';
+import {
+  computeWait,
+  findNextStatus,
+  formatStatusTarget,
+  listFinalStatuses,
+  planQueue,
+  withPostResult,
+} from './queue.js';
 
 /** GitHub asks for one write at a time, and for this pause between them. */
 const POST_INTERVAL_MS: Millis = 1_000;
@@ -22,22 +29,37 @@ interface Options extends LoopOptions {
   confirmLead: () => Promise<void>;
 }
 
+interface StatusPost {
+  follow: StackFollow;
+  status: CommitStatus;
+}
+
 const getServer = ({ spec }: StackFollow): string => findWebAddress(spec).origin;
 
 export class CommitStatusLoop extends KeyedLoop<Options> {
   readonly name = 'commit-statuses';
   /** By server, on the monotonic clock. The jobs have the same keys. */
   readonly #nextPosts = new Map<string, Millis>();
+  /** By stack, the posts for branches that it has left. Each gets one try, so that a deleted token is soon forgotten. */
+  readonly #finalPosts = new Map<string, StatusPost[]>();
 
   override async stop(): Promise<void> {
     await super.stop();
     this.#nextPosts.clear();
+    this.#finalPosts.clear();
   }
   protected enqueueAll(): void {
     for (const { id, has_token } of this.options.store.view.stackFollows.values()) if (has_token) this.enqueue(id);
+    for (const stack of this.#finalPosts.keys()) this.enqueue(stack);
   }
   protected readonly watches: StoreEventHandlers = {
-    stack_follow: ({ object }) => this.enqueue(object.id),
+    stack_follow: (event) => {
+      const { object } = event;
+      if (event.action === 'remove') this.#addFinalPosts(object);
+      else if (event.action === 'update' && formatStatusTarget(event.old) !== formatStatusTarget(object))
+        this.#addFinalPosts(event.old);
+      this.enqueue(object.id);
+    },
     cluster: () => this.enqueueAll(),
   };
 
@@ -49,17 +71,34 @@ export class CommitStatusLoop extends KeyedLoop<Options> {
     // A former leader's status would replace a later one.
     await confirmLead();
     const due = this.#findDuePost(stack);
-    if (due) this.#startPost(due.follow, due.status);
+    if (!due) return;
+    const finalPosts = this.#finalPosts.get(stack)?.slice(1) ?? [];
+    if (finalPosts.length > 0) this.#finalPosts.set(stack, finalPosts);
+    else this.#finalPosts.delete(stack);
+    this.#startPost(due);
+  }
+
+  #addFinalPosts(follow: StackFollow): void {
+    const added = listFinalStatuses(follow, this.options.clock.now()).map((status) => ({ follow, status }));
+    if (added.length > 0) this.#finalPosts.getOrInsert(follow.id, []).push(...added);
+  }
+
+  /** Final posts go first, since the stack may follow their branch again, and then has newer statuses. */
+  #findNextPost(stack: string): (StatusPost & { wait: Millis }) | undefined {
+    const { store, clock } = this.options;
+    const [finalPost] = this.#finalPosts.get(stack) ?? [];
+    if (finalPost) return { ...finalPost, wait: 0 };
+    const follow = store.view.stackFollows.get(stack);
+    const next = follow?.status_queue && findNextStatus(follow.status_queue, clock.now());
+    return next ? { follow, ...next } : undefined;
   }
 
   /** If a post is due only later, enqueues the stack for that time. */
-  #findDuePost(stack: string): { follow: StackFollow; status: CommitStatus } | undefined {
-    const { store, clock } = this.options;
-    const follow = store.view.stackFollows.get(stack);
-    const next = follow?.status_queue && findNextStatus(follow.status_queue, clock.now());
-    if (!follow || !next || this.jobs.has(getServer(follow))) return undefined;
-    const wait = Math.max(next.wait, this.#computeServerWait(follow));
-    if (wait === 0) return { follow, status: next.status };
+  #findDuePost(stack: string): StatusPost | undefined {
+    const next = this.#findNextPost(stack);
+    if (!next || this.jobs.has(getServer(next.follow))) return undefined;
+    const wait = Math.max(next.wait, this.#computeServerWait(next.follow));
+    if (wait === 0) return next;
     this.enqueueAfter(stack, wait);
     return undefined;
   }
@@ -68,13 +107,13 @@ export class CommitStatusLoop extends KeyedLoop<Options> {
   #computeServerWait(follow: StackFollow): Millis {
     const { store, clock } = this.options;
     const server = getServer(follow);
-    const rateLimits = [...store.view.stackFollows.values()]
+    const rateLimits = [follow, ...store.view.stackFollows.values()]
       .filter((other) => other.credentials?.token === follow.credentials?.token && getServer(other) === server)
       .map(({ status_queue: queue }) => computeWait(queue?.limited_until ?? '', clock.now()));
     return Math.max(0, (this.#nextPosts.get(server) ?? -Infinity) - clock.monotonic(), ...rateLimits);
   }
 
-  #startPost(follow: StackFollow, status: CommitStatus): void {
+  #startPost({ follow, status }: StatusPost): void {
     const { jobs } = this;
     const { clock, post } = this.options;
     const server = getServer(follow);
