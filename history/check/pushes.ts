@@ -66,7 +66,7 @@ function findUnnoticed(history: History, push: PushRecord, reports: readonly Fol
   return report && { at: report.at, what: 'is not the head that "stack follow" shows' };
 }
 
-/** A commit may wait for a rollout or for work on data, which `status` shows. Otherwise its deploy must be running. */
+/** A commit may wait for a build, a rollout or work on data, which `status` shows. Otherwise its deploy must be running. */
 function findStalled(history: History, push: PushRecord, reports: readonly FollowReport[]): Fault {
   const report = findLasting(history, reports, START_TIME, (each) => {
     const { outcome, waitsFor = '', revision } = findVerdict(each, push) ?? {};
@@ -74,7 +74,7 @@ function findStalled(history: History, push: PushRecord, reports: readonly Follo
       ({ commit, start, end }) => commit?.id === push.commit && start <= each.at && each.at <= end,
     );
     if (outcome === 'deploying') return !revision && !isRunning;
-    return outcome === 'waiting' && ![...LASTING_WAITS, 'release', 'operation'].includes(waitsFor);
+    return outcome === 'waiting' && ![...LASTING_WAITS, 'release', 'operation', 'earlier_build'].includes(waitsFor);
   });
   return report && { at: report.at, what: 'waits for nothing, and its deploy does not begin' };
 }

@@ -24,6 +24,10 @@ export const followLimits = {
   follow_builds_max: 3,
   /** A commit waits this long for the one before it to end, so that a burst of quick commits runs one at a time. */
   follow_build_turn_ms: 5_000,
+  /** Builds in a row that a newer commit ends at once. Without a limit, frequent pushes would never be deployed. */
+  follow_superseded_builds_max: 3,
+  /** The time that the next build gets to finish. It doubles for each further one, until it suffices. */
+  follow_build_grace_ms: 300_000,
   /** A wait that ends by itself, such as for a rollout, is a problem only after this time. */
   follow_wait_ms: 600_000,
   /** The commits before the last attempt whose verdicts are kept. */

@@ -141,7 +141,7 @@ export class FollowWorld implements FollowRunner {
       onBuild();
       await this.#build(
         `${stack} ${tag}${pullsImages ? ' --pull' : ''}`,
-        tag === 'slow' ? 30 * 60_000 : BUILD_MS,
+        tag.startsWith('slow') ? 30 * 60_000 : BUILD_MS,
         signal,
       );
       if (tag === 'unbuildable' || this.lostNodes.includes(this.buildNodes.at(-1) ?? ''))

@@ -63,6 +63,7 @@ export const FEATURES: readonly Feature[] = [
       'FollowPause.stopped_services',
       'FollowAttempt.warnings',
       'FollowAttempt.is_rolled_back',
+      'FollowAttempt.superseded_builds',
     ],
   },
   { name: 'the record of versions that ran side by side', level: 24, indicators: ['AppUpgrade.concurrent_images'] },

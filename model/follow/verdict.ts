@@ -64,6 +64,7 @@ const WAIT_SUMMARIES: Readonly<Record<Exclude<CommitWaitReason, 'paused'>, strin
   consent: 'waits for consent',
   fetch: 'waits until the branch can be fetched',
   release: 'waits until the rollout before it has ended',
+  earlier_build: 'waits for the build of an earlier commit, since pushes come faster than builds end',
   builds: 'waits for the builds of other stacks',
   operation: "waits until the work on the stack's data has ended",
   host: 'has failed while a host of the stack was down, and waits for that host',
@@ -112,7 +113,7 @@ function judgeState(
       return { outcome: 'deploying', summary: `is being deployed as revision ${revision}` };
     case 'deployed':
     case 'unchanged': {
-      const summary = state === 'deployed' ? `is deployed as revision ${revision}` : 'changes nothing';
+      const summary = revision > 0 ? `is deployed as revision ${revision}` : 'changes nothing';
       if (warnings.length === 0) return { outcome: 'live', summary };
       const count = warnings.length === 1 ? 'a warning' : `${warnings.length} warnings`;
       return { outcome: 'live_with_warnings', summary: `${summary}, with ${count}` };

@@ -52,6 +52,7 @@ const WAIT_ADVICE: Partial<Record<CommitWaitReason, (stack: string) => string>> 
     `Bring the host back, and the commit is tried again. "swarm stack follow ${stack} --log" shows how it has failed`,
   release: (stack) =>
     `Use "swarm stack history ${stack}" to see that rollout. "swarm stack follow ${stack} --now" replaces it`,
+  earlier_build: (stack) => `To end that build, run "swarm stack follow ${stack} --now"`,
   builds: () => 'Use "swarm stack follow" to see which stacks build',
   operation: () => 'Wait for its end. Then the commit is deployed',
 };

@@ -60,7 +60,7 @@ export async function tellAnswers(t: TestContext, cluster: Cluster, managers: st
   await chapter('with a token that may write, Gitea shows a good commit', async () => {
     token = await gitea.createToken('write:repository');
     await runGuide('## See the result at the commit', 'token.txt', write('token.txt', token));
-    await expectStatus(good, 'success: Changes nothing');
+    await expectStatus(good, 'success: Is deployed as revision 1');
     const shown = await cluster.swarm('stack', 'follow', 'blog');
     assertShownIn(GUIDE, '## See the result at the commit', shown.replaceAll('blog', 'shop'));
     assert.ok(!shown.includes(token));

@@ -98,6 +98,46 @@ test("a newer commit ends an older one's build", async () => {
   );
 });
 
+test('commits are deployed although each push comes before the last build has ended', async () => {
+  for (const [tag, pushMs] of [
+    ['v2', BUILD_MS / 2],
+    ['slow', 3 * MINUTE],
+  ] as const) {
+    const follows = await FollowWorld.startDeployed();
+    const verdicts = new Set<string | undefined>();
+    for (let push = 0; push < 40 && follows.deployed.length === 1; push++) {
+      await pushAndPass(follows, `${tag}#${push}`, pushMs);
+      verdicts.add(judgeHeadCommit(follows.record)?.waitsFor);
+    }
+    assert.deepEqual([follows.deployed.length, verdicts.has('earlier_build')], [2, true], tag);
+  }
+});
+
+test('a build that no longer gives way holds its fix for minutes, or until a user asks', async () => {
+  for (const isRequested of [false, true]) {
+    const follows = await FollowWorld.startDeployed();
+    for (let push = 0; push <= limits.follow_superseded_builds_max; push++)
+      await follows.push(`slow#${push}`, 'preparing');
+    await pushAndPass(follows, 'v2', MINUTE);
+    assert.equal(listVerdicts(follows)[0], 'v2 waiting earlier_build');
+    if (isRequested) await follows.control('check');
+    await follows.world.pass(MINUTE + (isRequested ? 0 : limits.follow_build_grace_ms));
+    assert.deepEqual([listVerdicts(follows)[0], follows.deployed], ['v2 live', ['v1', 'v2']]);
+    await follows.push('slow', 'preparing');
+    await pushAndPass(follows, 'v3', MINUTE);
+    assert.equal(follows.deployed.at(-1), 'v3');
+  }
+});
+
+test('another try of a live commit still names its revision', async () => {
+  const follows = await FollowWorld.startDeployed();
+  await follows.control('check');
+  await follows.awaitState('unchanged');
+  assert.equal(judgeHeadCommit(follows.record)?.summary, 'is deployed as revision 1');
+  await follows.push('v1#2', 'unchanged');
+  assert.equal(judgeHeadCommit(follows.record)?.summary, 'changes nothing');
+});
+
 test('a newer commit waits for a rollout, and says so', async () => {
   const follows = await FollowWorld.startDeployed();
   await follows.push('huge', 'deploying');

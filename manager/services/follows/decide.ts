@@ -12,10 +12,10 @@ import { stripControlCharacters } from '../../../model/follow/output.js';
 import { isCheckRequested } from '../../../model/follow/state.js';
 import { isRevisionInProgress, isSameStack } from '../../../model/revision/stack-history.js';
 import { makeFollowAttempt } from '../../../proto/follow-objects.js';
-import type { FollowAttempt, GitCommit, StackFollow, WaitingCommit } from '../../../proto/types.js';
+import type { FollowAttempt, GitCommit, StackFollow, StackRevision, WaitingCommit } from '../../../proto/types.js';
 import type { StoreChange, StoreMoment, StoreView } from '../../store/types.js';
 import { listStackServices } from '../deploys/stack.js';
-import { findHold, isInterrupted, isPassingFailure } from './holds.js';
+import { findHold, isBuildInGrace, isInterrupted, isPassingFailure } from './holds.js';
 import { getRecoveryEpoch, planFollowUpdate, withAttemptCancelled, withEarlierCommit, withPause } from './record.js';
 import type { CommitDeployOutcome } from './runner.js';
 
@@ -34,6 +34,8 @@ const toWarnings = (texts: readonly string[]): string[] =>
   texts
     .slice(0, 20)
     .map((text, _, kept) => truncateToBytes(text, Math.floor(limits.follow_message_bytes_max / kept.length)));
+
+const isRevisionLive = ({ state }: StackRevision): boolean => state === 'succeeded' || state === 'untried';
 
 /** What the leader knows about a stack besides its record. */
 export interface FollowSituation {
@@ -63,6 +65,13 @@ export function planFollowStep(moment: StoreMoment, stored: StackFollow, situati
   const withPoll = polledHead === undefined ? (same: StackFollow) => same : withPollDone;
   if (head === undefined || head === tried || (pause && head === attempt?.commit.id))
     return { changes: planFollowUpdate(view, withPoll(withWaitingCommit(follow, undefined, now))) };
+  if (isBuildInGrace(follow, now)) {
+    const hold = 'earlier_build';
+    return {
+      changes: planFollowUpdate(view, withPoll(withWaitingCommit(follow, { commit_id: head, hold }, now))),
+      hold,
+    };
+  }
 
   // A user's request and a failed fetch are answered by the next poll.
   const isUndecided =
@@ -148,7 +157,7 @@ function withRevisionResult(
     };
   if (hasRun) return follow;
   if (hasFailed) return { ...follow, attempt: { ...failure, state: 'failed' } };
-  const isLive = revision?.state === 'succeeded' || revision?.state === 'untried';
+  const isLive = revision !== undefined && isRevisionLive(revision);
   return { ...follow, attempt: isLive ? { ...ended, state: 'deployed' } : { ...ended, state: 'cancelled', message } };
 }
 
@@ -208,6 +217,7 @@ export function withAttempt(stored: StackFollow, id: string, commit: GitCommit, 
   const { attempt: last, approval, waiting } = stored;
   if (last?.id === id) return stored;
   const isRepeat = last?.commit.id === commit.id;
+  const isSuperseded = last?.state === 'cancelled' && last.revision === 0 && !isRepeat;
   const remembered = last && !isRepeat ? withEarlierCommit(stored, last) : stored;
   const follow = withWaitingCommit(
     waiting?.commit_id === commit.id ? { ...remembered, waiting: null } : remembered,
@@ -223,6 +233,7 @@ export function withAttempt(stored: StackFollow, id: string, commit: GitCommit, 
       commit,
       started_at: formatRfc3339(now),
       interruptions: isRepeat && isInterrupted(last) && !isCheckRequested(stored) ? last.interruptions + 1 : 0,
+      superseded_builds: isSuperseded ? last.superseded_builds + 1 : 0,
     }),
   };
 }
@@ -248,5 +259,18 @@ export function withOutcome(
   if (missing_consents) return { ...follow, attempt: { ...end('awaits_consent'), missing_consents } };
   if (error && isPassingFailure(view, follow, attempt, error))
     return { ...follow, tried_commit: '', attempt: end('cancelled') };
-  return { ...follow, approval: null, pulls_images: false, attempt: end(error ? 'failed' : 'unchanged') };
+  const ended = error ? end('failed') : { ...end('unchanged'), revision: findLiveRevision(view, follow.id, attempt) };
+  return { ...follow, approval: null, pulls_images: false, attempt: ended };
 }
+
+/** Returns the number of the revision as which an earlier try has deployed the commit, or 0. */
+const findLiveRevision = (view: StoreView, stack: string, { commit }: FollowAttempt): number =>
+  view.stackRevisions
+    .byStack(stack)
+    .findLast(
+      (revision) =>
+        revision.cause === 'deployed' &&
+        isRevisionLive(revision) &&
+        revision.commit?.id === commit.id &&
+        !revision.commit.is_modified,
+    )?.number ?? 0;

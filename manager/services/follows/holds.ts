@@ -20,6 +20,14 @@ const CONTENT_CODES = /^(BUILD_|FOLLOW_|GIT_|INVALID_|VARIABLE_|STACK_FILE_INVAL
 export const isInterrupted = (attempt: FollowAttempt | null): boolean =>
   attempt?.state === 'cancelled' && attempt.error_code !== '';
 
+/** Whether the stack's running build may finish, although the branch has a newer commit. */
+export function isBuildInGrace(follow: StackFollow, now: Millis): boolean {
+  const { attempt } = follow;
+  if (attempt?.state !== 'preparing' || isCheckRequested(follow)) return false;
+  const doublings = attempt.superseded_builds - limits.follow_superseded_builds_max;
+  return doublings >= 0 && now < parseTime(attempt.started_at) + limits.follow_build_grace_ms * 2 ** doublings;
+}
+
 /** Returns why the deploy of `head` must wait. Whether there is room for its build is known only to the leader. */
 export function findHold(moment: StoreMoment, follow: StackFollow, head: string): WaitingCommit['hold'] {
   const { view, now } = moment;

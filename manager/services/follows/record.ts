@@ -19,7 +19,7 @@ export function planFollowUpdate(view: StoreView, follow: StackFollow): StoreCha
 
 const withoutVerdictFields = ({ attempt, pause, ...follow }: StackFollow): StackFollow => ({
   ...{ ...follow, waiting: null, earlier: [], retry_after_revision: 0 },
-  attempt: attempt && { ...attempt, missing_consents: [], warnings: [], is_rolled_back: false },
+  attempt: attempt && { ...attempt, missing_consents: [], warnings: [], is_rolled_back: false, superseded_builds: 0 },
   pause: pause && { ...pause, stopped_services: [] },
 });
 

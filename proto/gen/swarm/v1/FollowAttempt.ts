@@ -47,6 +47,7 @@ export interface FollowAttemptInput {
   'missing_consents'?: (string)[];
   'warnings'?: (string)[];
   'is_rolled_back'?: (boolean);
+  'superseded_builds'?: (number);
 }
 
 export interface FollowAttempt {
@@ -63,4 +64,5 @@ export interface FollowAttempt {
   'missing_consents': (string)[];
   'warnings': (string)[];
   'is_rolled_back': (boolean);
+  'superseded_builds': (number);
 }

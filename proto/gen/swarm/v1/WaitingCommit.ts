@@ -10,6 +10,7 @@ export const _swarm_v1_WaitingCommit_Hold = {
   operation: 'operation',
   host: 'host',
   backoff: 'backoff',
+  earlier_build: 'earlier_build',
 } as const;
 
 export type _swarm_v1_WaitingCommit_HoldInput =
@@ -25,6 +26,8 @@ export type _swarm_v1_WaitingCommit_HoldInput =
   | 4
   | 'backoff'
   | 5
+  | 'earlier_build'
+  | 6
 
 export type _swarm_v1_WaitingCommit_Hold = typeof _swarm_v1_WaitingCommit_Hold[keyof typeof _swarm_v1_WaitingCommit_Hold]
 
