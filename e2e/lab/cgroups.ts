@@ -99,15 +99,15 @@ export function createCgroups(lab: string, host: string): string[] {
 /** Microseconds. It is the kernel's default, and that of `docker run --cpus`. */
 const QUOTA_PERIOD = 100_000;
 
-function findCpuHierarchy(): Hierarchy {
-  const hierarchy = hierarchies().find(({ version, controllers }) => version === 2 || controllers.includes('cpu'));
-  if (!hierarchy) throw new Error('this machine has no cgroup controller for the processor');
+function findHierarchy(controller: 'cpu' | 'memory'): Hierarchy {
+  const hierarchy = hierarchies().find(({ version, controllers }) => version === 2 || controllers.includes(controller));
+  if (!hierarchy) throw new Error(`this machine has no cgroup controller "${controller}"`);
   return hierarchy;
 }
 
 /** Moves a process of a host into a cgroup of its own, as systemd does for a unit with this `CPUWeight`. */
 export function setCpuWeight(lab: string, host: string, pid: number, cpuWeight: number): void {
-  const { mount, version } = findCpuHierarchy();
+  const { mount, version } = findHierarchy('cpu');
   const hostCgroup = join(labCgroup(mount, lab), host);
   const cgroup = join(hostCgroup, `unit-${pid}`);
   if (version === 2) enableControllers(hostCgroup);
@@ -119,10 +119,17 @@ export function setCpuWeight(lab: string, host: string, pid: number, cpuWeight: 
 /** Holds all processes of a host together to this part of one core. Undefined lifts the limit. */
 export function limitProcessor(lab: string, host: string, cores: number | undefined): void {
   const quota = cores === undefined ? undefined : Math.round(cores * QUOTA_PERIOD);
-  const hierarchy = findCpuHierarchy();
+  const hierarchy = findHierarchy('cpu');
   const cgroup = join(labCgroup(hierarchy.mount, lab), host);
   if (hierarchy.version === 2) writeFileSync(join(cgroup, 'cpu.max'), `${quota ?? 'max'} ${QUOTA_PERIOD}`);
   else writeFileSync(join(cgroup, 'cpu.cfs_quota_us'), String(quota ?? -1));
+}
+
+/** Holds all processes of a host together to this much memory. */
+export function limitMemory(lab: string, host: string, bytes: number): void {
+  const { mount, version } = findHierarchy('memory');
+  const file = version === 2 ? 'memory.max' : 'memory.limit_in_bytes';
+  writeFileSync(join(labCgroup(mount, lab), host, file), String(bytes));
 }
 
 /** Returns the seconds of processor time of all processes that the lab, or one of its hosts, has had. */

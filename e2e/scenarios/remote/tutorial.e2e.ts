@@ -1,7 +1,7 @@
 // Tier: rest
 /**
  * Runs docs/guides/tutorial.md as it is printed, from a machine that is no node. The lab provides what the reader
- * brings: a host, base images, a domain, a certificate authority and a bucket.
+ * brings: a host with 1 GB, base images, a domain, a certificate authority and a bucket.
  */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
@@ -12,11 +12,13 @@ import { loadImage } from '../../images/load.js';
 import { postgresImage } from '../../images/postgres.js';
 import { resticImage, resticProgram } from '../../images/restic.js';
 import { BARE_PATH, makeBare } from '../../lab/bare.js';
+import { LabGitServer } from '../../lab/git-server.js';
 import { LOCAL_IMAGE } from '../../lab/image.js';
 import { Lab } from '../../lab/lab.js';
 import { packageWith } from '../../lab/packages.js';
 import { CHECKOUT } from '../../lab/programs.js';
 import { until } from '../../lab/run.js';
+import { limitToOneGigabyte, listOomKills } from '../../lab/small-host.js';
 import { LabSsh } from '../../lab/ssh.js';
 import { startPebble } from '../../routes/pebble.js';
 import { available } from '../available.js';
@@ -44,6 +46,7 @@ test('tutorial: from a bare host to a shop with HTTPS and a tested backup', asyn
   const chapter = chapters(t);
   const ssh = await LabSsh.of(lab);
   await Promise.all([SERVER, LAPTOP].map((host) => makeBare(lab, host)));
+  await limitToOneGigabyte(lab, SERVER);
   const outside = await available(t, Promise.all([S3Store.start(lab, LAPTOP), startPebble(lab, LAPTOP)]));
   if (!outside) return;
   const [s3, pebble] = outside;
@@ -51,7 +54,7 @@ test('tutorial: from a bare host to a shop with HTTPS and a tested backup', asyn
     ssh.serve(SERVER, { path: BARE_PATH }),
     ...images.map((image) => loadImage(lab, image, [SERVER])),
     loadImage(lab, images[0], [LAPTOP]),
-    lab.must(LAPTOP, ['docker', 'tag', LOCAL_IMAGE, 'busybox:musl']),
+    ...[SERVER, LAPTOP].map((host) => lab.must(host, ['docker', 'tag', LOCAL_IMAGE, 'busybox:musl'])),
     pebble.setName(SHOP, [lab.address(SERVER)]),
   ]);
 
@@ -110,6 +113,22 @@ test('tutorial: from a bare host to a shop with HTTPS and a tested backup', asyn
     assert.deepEqual(new Set(textOf(await visits).split('\n')), new Set([offer(20, 1), offer(25, 1)]));
     await runAndCompare('tutorial.md', '## 6. Watch the shop');
     assert.match(await type(printed('what the containers have printed:')), /^db\.1\./m);
+  });
+
+  await chapter('the server builds and deploys a push during a backup, and 1 GB is enough for all that', async () => {
+    const git = await LabGitServer.start(lab, LAPTOP);
+    await git.run(`cp -r "${EXAMPLE}/." .; sed -i s/^PRICE=20/PRICE=30/ app/shop`);
+    await git.push('Raise the price');
+    await git.authorize(
+      /^ssh-ed25519 .*/m.exec(await type(`swarm stack follow shop ${git.sshUrl} --branch main`))?.[0] ?? '',
+    );
+    await Promise.all([type('swarm stack follow shop --now'), type('swarm stack backup shop')]);
+    await assertShows(offer(30, 1));
+    await type('swarm stack follow shop --stop');
+    assert.deepEqual(await listOomKills(lab, SERVER), []);
+
+    await lab.exec(SERVER, ['sh', '-c', 'echo 1000 >/proc/self/oom_score_adj; exec tail /dev/zero']);
+    assert.deepEqual(await listOomKills(lab, SERVER), ['tail'], 'the limit holds, and a kill would show');
   });
 
   await chapter('with a bucket, restic alone gets the data and the state of the managers back', async () => {
