@@ -70,6 +70,7 @@ export const RULE_LABELS: Record<string, string> = {
   deploy_rolled_back: 'Rolled back',
   commit_failed: 'Commit failed',
   commit_awaits_consent: 'Waits for consent',
+  commit_waits: 'Commit waits',
   branch_unreachable: 'Cannot fetch',
   restore_unfinished: 'Restore failed',
   volume_unanswered: 'Waits for nodes',
