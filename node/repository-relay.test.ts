@@ -149,7 +149,7 @@ test('relay: a grant is for one node, one repository and one call, and a reader 
     assert.equal(String(await client.send('GET', '/config')), 'own');
     await assert.rejects(client.deleteSnapshot('0'.repeat(64)), /may only read/);
     for (const path of ['/../other/config', '/info', '/calls/holder-measure'])
-      await assert.rejects(client.send('GET', path), /Not Found/);
+      await assert.rejects(client.send('GET', path), /their repository is gone/);
     await assert.rejects(connectAs('stranger', grant).send('GET', '/config'), away);
     const tunnel = openTunnel('writer', grant.id).on('error', () => undefined);
     tunnel.write('HEAD /config HTTP/1.1\r\nHost: holder\r\n\r\n');

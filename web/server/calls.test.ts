@@ -15,6 +15,7 @@ const ROLES: Readonly<Record<string, Role>> = {
   'action.run': 'deploy',
   'alerts.channels': 'view',
   'alerts.rules': 'view',
+  'deploy.archive': 'deploy',
   'deploy.check': 'deploy',
   'deploy.patch': 'deploy',
   'deploy.plan': 'deploy',
