@@ -213,6 +213,15 @@ test('a task that keeps failing shows its error until it runs', () => {
   assert.deepEqual(listSlotErrors(world.task('b', 1, 'running').verdict), []);
 });
 
+test('a new task does not show an error that is over', () => {
+  const ended = { desired: 'shutdown' } as const;
+  const restarted = new World().service(1).synced();
+  restarted.task('a', 1, 'rejected', { ...ended, err: 'no such image' }).task('b', 1, 'shutdown', ended);
+  const retried = new World().service(1).synced();
+  retried.task('a', 1, 'pending', { ...ended, err: 'the path does not exist' });
+  for (const world of [restarted, retried]) assert.deepEqual(listSlotErrors(world.task('c', 1, 'ready').verdict), []);
+});
+
 test('a service that should always run has failed when it has used up its attempts, also with exit code 0', () => {
   const template = { restart_policy: { condition: 'any', max_attempts: 1, window: 0 } } as const;
   const world = new World().service(1, {}, template).synced();

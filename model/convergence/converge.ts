@@ -162,6 +162,13 @@ const explainStoppedFirst = ({ best }: SlotState): string =>
 const isStoppedFirst = ({ status }: Task): boolean =>
   getTaskReason(status) === 'stopped_first' && !isTerminal(status.state);
 
+/** An error is over once a later task has been stopped without one, and so is the wait of a task that was given up. */
+function findLastError(task: Task, earlier: string): string {
+  const { state, err } = task.status;
+  if (state === 'pending' && !isDesiredToRun(task)) return earlier;
+  return err || (state === 'shutdown' ? '' : earlier);
+}
+
 /**
  * Returns for each slot its desired task with the current specification (or else the newest such task), and the error
  * of the last attempt.
@@ -175,7 +182,7 @@ function summarizeSlots(service: Service, tasks: readonly Task[], nodes: NodeGet
     const previous = slots.get(getSlotKey(task));
     const best = !previous || isDesiredToRun(task) || !isDesiredToRun(previous.best) ? task : previous.best;
     const running = isDesiredToRun(best) && isRunningAndReady(best);
-    const err = task.status.err || (previous?.err ?? '') || describeDependencyWait(best);
+    const err = findLastError(task, previous?.err ?? '') || describeDependencyWait(best);
     slots.set(getSlotKey(task), { best, running, err: running ? '' : err, loop: undefined });
   }
   const stoppedFirstSlots = new Set(tasks.filter(isStoppedFirst).map(getSlotKey));
