@@ -43,19 +43,24 @@ export function fetchLiveLog(
 
 /**
  * Keys such as `image` and `x-route` get a plain variable only from a deploy of the files. So after a change of one,
- * this has a followed stack's branch deployed, or else somebody's next push would apply it. Returns the record after
- * that request, or a sentence on why there was none. Returns undefined if the change needs no deploy from a branch.
+ * this has a followed stack's branch deployed, or else somebody's next push would apply it. A sealed variable does the
+ * same for a head that may lack it. Returns the record after that request, or a sentence on why there was none.
+ * Returns undefined if the change needs no deploy from a branch.
  */
-export async function deployPlainVariables(
+export async function deployBranchWithVariables(
   access: ClusterAccess<'listStackFollows' | 'controlStackFollow'>,
   stack: string,
   { before, stored }: { before: VariableList; stored: VariableList },
 ): Promise<{ requested: StackFollow } | { delay: string } | undefined> {
-  if (formatPlainValues(before) === formatPlainValues(stored)) return undefined;
+  if (formatVersions(before) === formatVersions(stored)) return undefined;
   const [follow] = await fetchStackFollows(access, stack);
-  if (!follow) return undefined;
+  const changesPlainValues = formatPlainValues(before) !== formatPlainValues(stored);
+  if (!follow || !(changesPlainValues || mayLackVariables(follow))) return undefined;
+  const effect = changesPlainValues
+    ? 'keys such as "image" and "x-route" get the change only with the next commit that is deployed'
+    : 'the last commit is not tried again with the change';
   const describeDelay = (why: string, flag: string): { delay: string } => ({
-    delay: `keys such as "image" and "x-route" get the change only with the next commit that is deployed, since ${why}. To deploy it now: swarm stack follow ${stack} ${flag}`,
+    delay: `${effect}, since ${why}. To deploy it now: swarm stack follow ${stack} ${flag}`,
   });
   if (follow.pause) return describeDelay('deploys are paused', '--resume');
   if (hasReleaseFailed(follow)) return describeDelay('the last one has failed', '--now');
@@ -69,6 +74,15 @@ export async function deployPlainVariables(
 
 const formatPlainValues = ({ variables }: VariableList): string =>
   JSON.stringify(variables.flatMap(({ name, value, is_plain }) => (is_plain ? `${name}=${value}` : [])).sort());
+
+const formatVersions = ({ variables }: VariableList): string => variables.map(({ secret_id }) => secret_id).join();
+
+/** Whether the head has read the variables, and has not got as far as a release. */
+function mayLackVariables(follow: StackFollow): boolean {
+  const verdict = judgeHeadCommit(follow);
+  if (!verdict || verdict.revision > 0 || follow.pause || hasReleaseFailed(follow)) return false;
+  return verdict.outcome === 'failed' || verdict.outcome === 'deploying' || verdict.waitsFor === 'consent';
+}
 
 /** Who sets a variable has not asked for another try of a release that has failed. */
 function hasReleaseFailed(follow: StackFollow): boolean {

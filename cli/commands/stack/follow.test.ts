@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { formatRfc3339 } from '../../../lib/clock.js';
+import { makeFollowAttempt } from '../../../proto/follow-objects.js';
+import type { FollowAttemptInput } from '../../../proto/gen/swarm/v1/FollowAttempt.js';
 import { liveSwarm } from '../../testing/live-swarm.js';
 import { withFiles } from '../../testing/stack-files.js';
 
@@ -101,6 +104,27 @@ test('a change of a plain variable has the branch deployed, or says why not', as
   }
   await run('swarm stack follow shop --pause');
   assert.match((await run('swarm stack env set shop TAG=4')).err, /deploys are paused.*follow shop --resume/);
+});
+
+test('a sealed variable gives another try to a commit that may have lacked it', async (t) => {
+  const { run, world } = await liveSwarm(t);
+  await run(`swarm stack follow shop ${URL} --detach`);
+  const getStored = () => world.store.view.stackFollows.get('shop') ?? assert.fail('nothing is stored');
+  const cases: [FollowAttemptInput, isRetried: boolean][] = [
+    [{ state: 'awaits_consent', error_code: 'EMPTY_VARIABLE' }, true],
+    [{ state: 'failed', error_code: 'BUILD_FAILED' }, true],
+    [{ state: 'preparing' }, true],
+    [{ state: 'failed', error_code: 'DEPLOY_FAILED', revision: 1 }, false],
+    [{ state: 'unchanged' }, false],
+  ];
+  for (const [index, [input, isRetried]] of cases.entries()) {
+    const attempt = makeFollowAttempt({ ...input, commit: { id: 'abc' }, started_at: formatRfc3339(0) });
+    await world.store.update(() => [
+      { action: 'update', kind: 'stack_follow', object: { ...getStored(), attempt, tried_commit: 'abc' } },
+    ]);
+    const { code, err } = await run(`swarm stack env set shop PASSWORD=secret${index}`);
+    assert.deepEqual([code, getStored().tried_commit === ''], [0, isRetried], `${attempt.state}: ${err}`);
+  }
 });
 
 test('a change of a variable neither pauses the following nor says so', async (t) => {

@@ -8,7 +8,7 @@ import { limits } from '../../../lib/limits.js';
 import { parseVariableName } from '../../../model/variables/names.js';
 import type { VariableSetting } from '../../../proto/types.js';
 import type { VariableList } from '../../../proto/gen/swarm/v1/VariableList.js';
-import { deployPlainVariables } from '../../../client/stack/follows.js';
+import { deployBranchWithVariables } from '../../../client/stack/follows.js';
 import { commitVariables, previewVariables, type VariablesRequest } from '../../../client/stack/change-variables.js';
 import type { WebUiCallContext } from '../context.js';
 import { nameSchema } from '../call-handler.js';
@@ -107,7 +107,7 @@ async function prepareVariableChange(
       if (committed.planned.plan.operations.length > 0)
         await submitWithoutWaiting(context, committed.planned, { ...consent, message: committed.message });
       const text = `variable ${variable} of stack ${request.stack} is ${secretIdAfter === undefined ? 'removed' : 'set'}`;
-      const deploy = await deployPlainVariables(context, request.stack, { ...lists, stored: committed.stored });
+      const deploy = await deployBranchWithVariables(context, request.stack, { ...lists, stored: committed.stored });
       if (!deploy) return { text };
       return {
         text: 'delay' in deploy ? `${text}, but ${deploy.delay}` : `${text}, and its branch is deployed with it`,

@@ -9,7 +9,7 @@ import { judgeHeadCommit } from '../../../../model/follow/verdict.js';
 import { STACK_LABEL } from '../../../../model/labels.js';
 import { commitVariables, previewVariables, type VariablesRequest } from '../../../../client/stack/change-variables.js';
 import { checkPlan } from '../../../../client/stack/deploy.js';
-import { deployPlainVariables, fetchStackFollows } from '../../../../client/stack/follows.js';
+import { deployBranchWithVariables, fetchStackFollows } from '../../../../client/stack/follows.js';
 import { createWarning } from '../../../../model/warnings/warning.js';
 import type { VariableList } from '../../../../proto/gen/swarm/v1/VariableList.js';
 import type { App } from '../../../app.js';
@@ -104,7 +104,7 @@ async function deployFollowedBranch(
   variables: { before: VariableList; stored: VariableList },
   flags: VariableChangeFlags,
 ): Promise<ExitCode> {
-  const deploy = await deployPlainVariables(createClusterContext(app), stack, variables);
+  const deploy = await deployBranchWithVariables(createClusterContext(app), stack, variables);
   if (!deploy) return exitCodes.done;
   if ('delay' in deploy) {
     app.warn([createWarning('variable_awaits_commit', deploy.delay)]);
