@@ -10,7 +10,7 @@ function stage(availableMebibytes: number) {
   const gate = new MemoryGate(clock, () => host.availableMebibytes * 2 ** 20);
   const running = new Map<string, Cancel>();
   const start = (name: string, isDeferrable: boolean, signal = new AbortController().signal): Promise<unknown> =>
-    gate.enter({ isDeferrable, signal }).then((leave) => running.set(name, leave));
+    gate.enter({ maxWait: isDeferrable ? Infinity : undefined, signal }).then((leave) => running.set(name, leave));
   const end = (name: string): void => {
     running.get(name)?.();
     running.delete(name);
@@ -41,14 +41,14 @@ test('a small host runs one helper at a time, and first that for which somebody 
   assert.deepEqual(await listRunning(2 * limits.helper_wait_ms), ['prune']);
 });
 
-test('a long upload delays the backup of a stopped task only briefly, and a prune until memory is free', async () => {
+test("a long upload delays a user's command only briefly, and a prune until memory is free", async () => {
   const { host, start, listRunning } = stage(450);
   for (const name of ['upload', 'prune']) void start(name, true);
-  void start('stopped', false);
-  assert.deepEqual(await listRunning(limits.helper_wait_ms), ['upload', 'stopped']);
-  assert.deepEqual(await listRunning(60_000), ['upload', 'stopped']);
+  void start('list', false);
+  assert.deepEqual(await listRunning(limits.helper_wait_ms), ['upload', 'list']);
+  assert.deepEqual(await listRunning(60_000), ['upload', 'list']);
   host.availableMebibytes = 800;
-  assert.deepEqual(await listRunning(1000), ['upload', 'stopped', 'prune']);
+  assert.deepEqual(await listRunning(1000), ['upload', 'list', 'prune']);
 });
 
 test('a cancelled helper gives up its turn', async () => {

@@ -13,10 +13,10 @@ const RECHECK_MS: Millis = 1_000;
 
 export interface MemoryGateRequest {
   /**
-   * Whether the work may wait for as long as memory is short. Other work starts after `helper_wait_ms` anyway, because
-   * a user, a stopped task or a timeout waits for it.
+   * After this time, the work starts although memory is short. The default suits work for which a user or a timeout
+   * waits.
    */
-  isDeferrable: boolean;
+  maxWait?: Millis | undefined;
   signal: AbortSignal;
 }
 
@@ -38,8 +38,9 @@ export class MemoryGate {
   }
 
   /** Resolves when the helper may start, with the function to call at its end. That may be called more than once. */
-  async enter({ isDeferrable, signal }: MemoryGateRequest): Promise<Cancel> {
+  async enter({ maxWait = limits.helper_wait_ms, signal }: MemoryGateRequest): Promise<Cancel> {
     signal.throwIfAborted();
+    const isDeferrable = maxWait === Infinity;
     const started = Promise.withResolvers<void>();
     const waiter: Waiter = {
       isDeferrable,
@@ -56,7 +57,7 @@ export class MemoryGate {
     };
     this.#waiting.add(waiter);
     this.#admit();
-    const cancelTimeout = isDeferrable ? undefined : this.#clock.after(limits.helper_wait_ms, waiter.start);
+    const cancelTimeout = isDeferrable ? undefined : this.#clock.after(maxWait, waiter.start);
     try {
       await raceWithAbort(started.promise, signal);
       return leave;

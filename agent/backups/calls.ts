@@ -10,7 +10,12 @@
  */
 import { formatRfc3339 } from '../../lib/clock.js';
 import type { ArchiveCalls } from '../../model/volume/calls/archive.js';
-import type { BackupCalls, PooledRequest } from '../../model/volume/calls/backup.js';
+import type {
+  BackupCalls,
+  DeferrableRequest,
+  PooledRequest,
+  ResticRepository,
+} from '../../model/volume/calls/backup.js';
 import { formatRepositoryFolder } from '../../model/volume/repository.js';
 import type { NodeCallContext, NodeCallHandlers } from '../server/calls.js';
 import { createArchiveHandlers, type WithRepository } from './archive.js';
@@ -18,6 +23,7 @@ import { ResticContainer } from './restic-container.js';
 import { deleteBackups, summarizeRepository } from './delete.js';
 import type { BackupDeps } from './deps.js';
 import { extractFromSnapshot } from './extract.js';
+import { IntactRepositories } from './held/intact-repositories.js';
 import { HolderClient } from './held/link.js';
 import { measureLogs } from './log-size.js';
 import { ContainerPools } from './pool.js';
@@ -27,7 +33,7 @@ import { restoreBackup } from './restore.js';
 import { toStoredBackups, SNAPSHOT_PATHS } from './snapshots.js';
 import { storeBackup } from './store.js';
 import { checkTarget, listRepositories } from './target.js';
-import { checkRepository, confirmBackup, pruneRepository } from './maintenance.js';
+import { checkRepository, checkRepositoryBriefly, confirmBackup, pruneRepository } from './maintenance.js';
 
 type Handler<Request, Result> = (request: Request, context: NodeCallContext) => Promise<Result>;
 
@@ -46,6 +52,19 @@ export function createBackupHandlers(deps: BackupDeps): NodeCallHandlers<keyof B
     pools.use({ ...repository, pool, signal }, (container) =>
       use(new Restic(container, formatRepositoryFolder(repository))),
     );
+  const intact = new IntactRepositories();
+  /** Runs a command that may change the files of a repository, and remembers them unless it has found damage. */
+  const maintain = <Result extends object>(
+    request: PooledRequest & DeferrableRequest & { repository: ResticRepository },
+    signal: AbortSignal,
+    work: (restic: Restic) => Promise<Result>,
+  ): Promise<Result> =>
+    withRepository(request, signal, async ({ container, folder }) => {
+      const restic = new Restic(container, folder, request.isDeferrable ? Infinity : undefined);
+      const result = await work(restic);
+      if (!('damage' in result && result.damage)) await intact.record(restic);
+      return result;
+    });
   const archiveHandlers = createArchiveHandlers(deps, withRepository);
   return {
     ...archiveHandlers,
@@ -58,7 +77,7 @@ export function createBackupHandlers(deps: BackupDeps): NodeCallHandlers<keyof B
     })),
     'backup-store': withPooledFlag((request, context) => storeBackup({ ...deps, pools }, request, context)),
     'backup-confirm': withPooledFlag((request, { signal }) =>
-      withRepository(request, signal, (restic) => confirmBackup(restic, request)),
+      maintain(request, signal, (restic) => confirmBackup(restic, request)),
     ),
     'backup-list': withPooledFlag(async (request, { signal }) => {
       const { held, grant } = request.repository;
@@ -90,11 +109,19 @@ export function createBackupHandlers(deps: BackupDeps): NodeCallHandlers<keyof B
         return {};
       }),
     ),
-    'backup-check': withPooledFlag((request, { signal }) =>
-      withRepository(request, signal, (restic) => checkRepository(restic, request.whole ?? false)),
-    ),
+    'backup-check': withPooledFlag(async (request, { signal }) => {
+      const {
+        repository: { held, grant },
+        isBrief,
+        whole = false,
+      } = request;
+      if (!isBrief) return maintain(request, signal, (restic) => checkRepository(restic, whole));
+      if (held && grant && (await intact.has(held.id, new HolderClient(deps.linkToHolder, grant, signal))))
+        return { damage: '' };
+      return maintain(request, signal, checkRepositoryBriefly);
+    }),
     'backup-prune': withPooledFlag((request, { signal }) =>
-      withRepository(request, signal, (restic) => pruneRepository(restic, request.forget)),
+      maintain(request, signal, (restic) => pruneRepository(restic, request.forget)),
     ),
     'backup-restore': withPooledFlag((request, context) => restoreBackup({ ...deps, pools }, request, context)),
     'backup-save-memory': (request, { signal }) => saveRedis(deps, request, signal),

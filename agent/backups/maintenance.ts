@@ -127,6 +127,13 @@ export async function checkRepository(restic: Restic, readsAllData: boolean): Pr
   return { damage: '' };
 }
 
+/** Finds lost files, and changes nothing. It takes no lock, so only the full check may call a finding damage. */
+export async function checkRepositoryBriefly(restic: Restic): Promise<NodeCallResult<'backup-check'>> {
+  const isAcceptable = (failure: Error): boolean => hasCode(failure, 'RESTIC_FAILED');
+  const { summary, failure } = await restic.run(['check', '--json', '--no-lock', '--with-cache'], { isAcceptable });
+  return failure || summary.num_errors ? checkRepository(restic, false) : { damage: '' };
+}
+
 /** Removes the snapshots, and then the data that no other snapshot needs. */
 export async function pruneRepository(restic: Restic, snapshots: readonly string[]): Promise<object> {
   for (let start = 0; start < snapshots.length; start += FORGET_BATCH_MAX) {

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { computeResticMemory } from './memory.js';
+import { nextTurn, SimClock } from '../../lib/clock.js';
+import { MemoryGate } from '../memory-gate.js';
+import { chooseMemoryWait, computeResticMemory } from './memory.js';
 
 const MIB = 2 ** 20;
 
@@ -17,4 +19,18 @@ test("restic's limit follows the size of the host, for every target", () => {
 
 test("busy tasks shrink restic's heap, but not its limit", () => {
   assert.deepEqual(computeMebibytes(16_000, 50, false), [2048, 128]);
+});
+
+test('on a small host, a build does not prolong the stop of tasks for a backup', async () => {
+  const [clock, { signal }] = [new SimClock(), new AbortController()];
+  const gate = new MemoryGate(clock, () => 0);
+  await gate.enter({ signal });
+  const started: boolean[] = [];
+  for (const atRest of [false, true]) {
+    const maxWait = chooseMemoryWait({ source: { kind: 'files', volume: 'data', atRest } });
+    void gate.enter({ maxWait, signal }).then(() => started.push(atRest));
+  }
+  await clock.advance(1);
+  await nextTurn();
+  assert.deepEqual(started, [true]);
 });

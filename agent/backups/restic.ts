@@ -1,7 +1,7 @@
 /** Runs restic commands on one repository. Each command ends in bounded time if the backup target fails or hangs. */
 import { readLines } from '../../engine/streams/lines.js';
 import { throttleBulk } from '../../lib/bulk-throttle.js';
-import type { Cancel } from '../../lib/clock.js';
+import type { Cancel, Millis } from '../../lib/clock.js';
 import { hasCode, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { formatMillis } from '../../lib/units.js';
@@ -22,8 +22,6 @@ import { StallWatchdog } from './watchdog.js';
 export interface ResticRunOptions {
   input?: ByteSource;
   onProgress?: (progress: CallProgress) => void;
-  /** Whether the command may wait for memory without a limit. `check` and `prune` always may. */
-  isDeferrable?: boolean;
   /** Whether this failure is returned in the result instead of being thrown. */
   isAcceptable?: (failure: Error, errors: ResticErrorCollector) => boolean;
 }
@@ -45,8 +43,11 @@ export class Restic {
   readonly container: ResticContainer;
   /** The repository's path below the target's address. */
   readonly folder: string;
+  /** For how long each command may wait at the memory gate, unless that is the gate's default. */
+  readonly maxWait: Millis | undefined;
 
-  constructor(container: ResticContainer, folder: string) {
+  constructor(container: ResticContainer, folder: string, maxWait?: Millis) {
+    this.maxWait = maxWait;
     this.container = container;
     this.folder = folder;
   }
@@ -153,10 +154,10 @@ class ResticCommand {
   readonly #args: readonly string[];
   readonly #exec: Omit<ExecRequest, 'command'>;
   readonly #signal: AbortSignal;
-  readonly #isDeferrable: boolean;
+  readonly #maxWait: Millis | undefined;
 
   constructor(
-    { container, folder, address }: Restic,
+    { container, folder, address, maxWait }: Restic,
     args: readonly string[],
     options: ResticRunOptions,
     signal: AbortSignal,
@@ -173,7 +174,7 @@ class ResticCommand {
     this.#folder = folder;
     this.#args = args;
     this.#signal = AbortSignal.any([signal, giveUp.signal]);
-    this.#isDeferrable = options.isDeferrable ?? (name === 'check' || name === 'prune');
+    this.#maxWait = maxWait;
     this.errors = new ResticErrorCollector(name, address, container.grant?.holderName);
     this.watchdog = new StallWatchdog({
       clock,
@@ -209,7 +210,7 @@ class ResticCommand {
     let leaveGate: Cancel | undefined;
     try {
       const resume = this.watchdog.pause();
-      leaveGate = await deps.memoryGate.enter({ isDeferrable: this.#isDeferrable, signal: this.#signal });
+      leaveGate = await deps.memoryGate.enter({ maxWait: this.#maxWait, signal: this.#signal });
       const repository = await this.#container.locateRepository(this.#folder, this.#signal);
       resume();
       const command = [...access.program, '--repo', repository, ...access.options, ...this.#args];

@@ -28,6 +28,7 @@ import { resolveExistingFolder } from '../host-folders/resolve.js';
 import { listFolderWriters } from '../host-folders/writable-binds.js';
 import { isBelowAny } from '../shared-folders/links.js';
 import { pruneRepository } from './maintenance.js';
+import { chooseMemoryWait } from './memory.js';
 import type { ResticLine } from './output.js';
 import type { PoolDeps } from './pool.js';
 import { ignoreMissingRepository, Restic, type ResticRunOptions } from './restic.js';
@@ -90,7 +91,7 @@ async function createSnapshot(deps: PoolDeps, request: BackupRequest, context: N
   const options = { ...repository, ...(!pin && { pool }), signal, mounts, onCreated: checkEarly };
   try {
     return await deps.pools.use(options, async (container) => {
-      const restic = new Restic(container, formatRepositoryFolder(repository));
+      const restic = new Restic(container, formatRepositoryFolder(repository), chooseMemoryWait(request));
       const snapshots = await prepareRepository(restic, request);
       if (before) await runHook(deps, 'before', before, signal);
       /**
@@ -224,9 +225,7 @@ async function runResticBackup(
     SNAPSHOT_PATHS.files,
     ...(seedBytes > 0 ? [SEED_PATH] : []),
   ];
-  // No task waits for the upload of a private copy.
-  const isDeferrable = Boolean(source.frozenCopy);
-  const run = () => restic.run([...args, ...pathArgs], { onProgress, isAcceptable, isDeferrable });
+  const run = () => restic.run([...args, ...pathArgs], { onProgress, isAcceptable });
   return (await withLockRecovery(restic, SHARED_LOCK, run)).summary;
 }
 

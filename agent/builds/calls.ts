@@ -23,7 +23,7 @@ export function createBuildHandlers(
     'build-begin': async ({ stack = '', usesBuildKit }, { signal }) => {
       // A leader that is lost during a build does not report its end.
       builds.get(stack)?.();
-      const leave = await memoryGate.enter({ isDeferrable: false, signal });
+      const leave = await memoryGate.enter({ signal });
       const end = (): void => {
         cancelTimeout();
         leave();

@@ -101,6 +101,19 @@ export class HeldRepositories {
     return files;
   }
 
+  /** Changes whenever a file is added, removed or written to. Reads no content. */
+  async computeDigest(id: string): Promise<string> {
+    const hash = createHash('sha256');
+    const files: RepositoryFile[] = [{ type: 'config' }];
+    for (const type of STORED_FILE_TYPES)
+      for (const name of (await this.list(id, type)).map((file) => file.name).sort()) files.push({ type, name });
+    for (const path of files.map((file) => this.getPath(id, file))) {
+      const stats = await stat(path).catch(ignoreErrno('ENOENT', undefined));
+      hash.update(`${path} ${stats?.size} ${stats?.ctimeMs}\n`);
+    }
+    return hash.digest('hex');
+  }
+
   /** Does nothing if the repository exists. Discards the key of an interrupted creation, which restic would refuse. */
   create(id: string): Promise<void> {
     return this.#changes.run(async () => {

@@ -173,3 +173,15 @@ test('holder: a removed repository is gone, and a running call cannot bring it b
   assert.equal(existsSync(join(holder.folder, 'a')), false);
   assert.deepEqual((await measure(holder)).repositories, [{ id: 'b', bytes: 4 * KIB }]);
 });
+
+test("holder: a repository's digest stays while its files do", async (t) => {
+  const { send, save } = await create(new TestHolder(t, DISK), 'a');
+  const readDigest = async (): Promise<string> => (await send('GET', '/digest')).body.toString();
+  const content = Buffer.from('0123456789');
+  await save('index', content);
+  const digest = await readDigest();
+  await send('GET', `/index/${hash(content)}`);
+  assert.equal(await readDigest(), digest);
+  await send('DELETE', `/index/${hash(content)}`);
+  assert.notEqual(await readDigest(), digest);
+});

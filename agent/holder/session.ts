@@ -28,7 +28,8 @@ import {
   type RepositoryFile,
 } from './repositories.js';
 
-/** Our addition to the protocol. */
+/** Our additions to the protocol. */
+export const DIGEST_PATH = '/digest';
 export const ROOM_PATH = '/room';
 export interface RepositoryRoom {
   repositoryBytes: number;
@@ -109,7 +110,8 @@ export class RepositorySession {
     } else if (method === 'GET' && url === ROOM_PATH) {
       const roomBytes = budget.computeRoom(this.#choosePurpose('data'));
       return sendJson(response, { repositoryBytes: repositories.getBytes(id), roomBytes });
-    } else if (url === '/config') await this.#handleFile({ type: 'config' }, request, response);
+    } else if (method === 'GET' && url === DIGEST_PATH) response.write(await repositories.computeDigest(id));
+    else if (url === '/config') await this.#handleFile({ type: 'config' }, request, response);
     else await this.#handleByType(request, response);
     response.end();
   }

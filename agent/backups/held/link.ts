@@ -5,7 +5,7 @@ import { buffer } from 'node:stream/consumers';
 import { getErrorMessage, hasCode, swarmError } from '../../../lib/errors.js';
 import type { RepositoryGrant } from '../../../model/volume/calls/holder.js';
 import type { ListedFile, StoredFileType } from '../../holder/repositories.js';
-import { ROOM_PATH, type RepositoryRoom } from '../../holder/session.js';
+import { DIGEST_PATH, ROOM_PATH, type RepositoryRoom } from '../../holder/session.js';
 import { HOLDER_STATUS } from '../output.js';
 
 /** Makes `stream` a connection to the repository. The stream is closed if that fails, and when the grant ends. */
@@ -52,6 +52,10 @@ export class HolderClient {
 
   async readRoom(): Promise<RepositoryRoom> {
     return JSON.parse((await this.send('GET', ROOM_PATH)).toString()) as RepositoryRoom;
+  }
+
+  async readDigest(): Promise<string> {
+    return (await this.send('GET', DIGEST_PATH)).toString();
   }
 
   async hasRepository(): Promise<boolean> {

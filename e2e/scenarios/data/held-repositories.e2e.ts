@@ -73,6 +73,15 @@ test('a node that holds repositories', async (t) => {
       assert.match(keys, /^{[^\n]*}$/);
       assert.match(keys, cost);
 
+      const checkBriefly = () => node.call('backup-check', { repository, isBrief: true });
+      assert.deepEqual(await checkBriefly(), { damage: '' });
+      for (const part of ['index', 'data']) {
+        await inRepository(`mv ${part} ../lost; mkdir ${part}`);
+        assert.notEqual((await checkBriefly()).damage, '', `a brief check misses the loss of ${part}`);
+        await inRepository(`rmdir ${part}; mv ../lost ${part}`);
+      }
+      assert.deepEqual(await checkBriefly(), { damage: '' });
+
       await inRepository('echo damage | dd of="$(ls -S data/*/* | head -n 1)" bs=1 seek=1000 conv=notrunc');
       assert.match((await node.call('backup-check', { repository })).damage, /pack \w+ contains/);
       await assert.rejects(node.restore(repository, backup), /restic restore failed .*verification failed/);

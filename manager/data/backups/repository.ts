@@ -121,6 +121,8 @@ export interface RepositoryCaller {
   clock: Clock;
   nodeId: string;
   signal: AbortSignal;
+  /** Whether nobody waits for a check or a prune. */
+  isDeferrable?: boolean;
 }
 
 export const createBackupTimeLimit = (work: string, ms: Millis, signal: AbortSignal): TimeLimit => ({
@@ -155,14 +157,14 @@ export async function checkRepository(
   repository: ResticRepository,
   before: BackupStatus,
 ): Promise<{ found: Partial<BackupStatus>; warnings: string[] }> {
-  const { callNode, clock, nodeId } = caller;
+  const { callNode, clock, nodeId, isDeferrable } = caller;
   // A check normally reads only a sample of the data. After damage was found it reads all data, since a sample might
   // miss the damaged part.
   const whole = before.damage !== '';
   try {
     const limit = createBackupTimeLimit('check', limits.backup_timeout_default_ms, caller.signal);
     const { damage } = await runWithTimeout(clock, limit, (signal) =>
-      callNode(nodeId, 'backup-check', { repository, whole }, { signal }),
+      callNode(nodeId, 'backup-check', { repository, whole, ...(isDeferrable && { isDeferrable }) }, { signal }),
     );
     const warnings = damage === '' ? [] : [`the repository is damaged: ${damage}`];
     return { found: { checked_at: formatRfc3339(clock.now()), damage, unpruned_bytes: 0 }, warnings };
@@ -178,11 +180,16 @@ export const isPruneDue = ({ held }: ResticRepository, { unpruned_bytes, last_by
 
 /** Like `checkRepository`, but reads no data. */
 export async function pruneRepository(
-  { callNode, nodeId, signal }: RepositoryCaller,
+  { callNode, nodeId, signal, isDeferrable }: RepositoryCaller,
   repository: ResticRepository,
 ): ReturnType<typeof checkRepository> {
   try {
-    await callNode(nodeId, 'backup-prune', { repository, forget: [] }, { signal });
+    await callNode(
+      nodeId,
+      'backup-prune',
+      { repository, forget: [], ...(isDeferrable && { isDeferrable }) },
+      { signal },
+    );
     return { found: { unpruned_bytes: 0 }, warnings: [] };
   } catch (error) {
     signal.throwIfAborted();

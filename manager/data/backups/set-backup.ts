@@ -15,7 +15,7 @@ import { MultiVolumeBackup, type MultiVolumeBackupOptions } from './multi-volume
 import { withResticPool } from './pool.js';
 import { createBackupTimeLimit, withBackupStatus } from './repository.js';
 
-/** The set's own snapshot follows on the leader's node, in the same pool. */
+/** The set's own snapshot, or the check of the last set for a user, follows on the leader's node, in the same pool. */
 export const createSetBackupProcedure = (callNode: CallNode, leaderId: string): VolumeProcedure => ({
   run: async (run) => {
     const policy = findStackBackupPolicy(run.view.services.byStack(run.operation.stack), run.view.cluster());
@@ -25,7 +25,7 @@ export const createSetBackupProcedure = (callNode: CallNode, leaderId: string): 
         { callNode, clock: run.clock },
         run.operation.id,
         (pooled) => backUpSetVolumes(run, { callNode: pooled.callNode, signal, maxPause: policy.max_pause }),
-        ({ isStored }) => (isStored ? leaderId : undefined),
+        ({ isStored }) => (isStored || !run.operation.automatic ? leaderId : undefined),
       ),
     );
   },

@@ -227,7 +227,13 @@ export class VolumeBackup {
     const isChecked = isCheckDue(status, clock.now()) && !mayPostponeCheck(backup, status, clock.now());
     if (!isChecked && !isPruneDue(repository, this.#withUpload(volume.backup_status))) return {};
     this.run.report({ step: 'checking the repository' });
-    const caller = { callNode: this.#callNode, clock, signal, nodeId: volume.node_id };
+    const caller = {
+      callNode: this.#callNode,
+      clock,
+      signal,
+      nodeId: volume.node_id,
+      isDeferrable: operation.automatic,
+    };
     const { found, warnings } = await (isChecked ? checkRepository : pruneRepository)(
       caller,
       repository,
@@ -282,7 +288,10 @@ export class VolumeBackup {
     const tags = { generation, node: formatNodeName(run.view, nodeId), ...(stack !== '' && { set: { id, stack } }) };
     const folder = run.volume.host_folder?.path;
     const source = pass.source.kind === 'files' && folder !== undefined ? { ...pass.source, folder } : pass.source;
-    const request = { ...pass, ...tags, source, repository: this.plan.repository, ...(barrier && { onCue: true }) };
+    // No task waits for the upload of a private copy.
+    const isDeferrable = run.operation.automatic && this.#privateCopy !== undefined;
+    const flags = { ...(barrier && { onCue: true }), ...(isDeferrable && { isDeferrable }) };
+    const request = { ...pass, ...tags, ...flags, source, repository: this.plan.repository };
     this.#lastPassResult = await this.#callNode(nodeId, 'backup-store', request, {
       ...barrier,
       signal,

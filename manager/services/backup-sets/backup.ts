@@ -83,6 +83,7 @@ import { BackupImageProgress } from './image-progress.js';
 import { isVolumeInDoubt } from './missing.js';
 import { collectVolumeResults } from './results.js';
 import { listSparedSets } from './retention.js';
+import { checkReusedSet } from './reuse-check.js';
 import { sealManifest } from './seal.js';
 import { chooseSetServices } from './service-versions.js';
 import { MANIFEST_FILE } from './set-archive.js';
@@ -92,6 +93,7 @@ import { computeSetContentId } from './unchanged.js';
 /** Returns the message for the user. */
 export async function backUpStack(execution: StackOperationRun): Promise<string> {
   let storedSets: BackupSet[] | undefined;
+  const checkWarnings: string[] = [];
   for (let attempt = 1; !execution.isInPhase('storing'); attempt++) {
     if (execution.isInPhase('preparing')) storedSets = await startVolumeBackups(execution);
     const results = await execution.waitForVolumeResults({ allowsPartial: true });
@@ -100,13 +102,20 @@ export async function backUpStack(execution: StackOperationRun): Promise<string>
      * written to it, so those first writes are recorded now.
      */
     const nodeWarnings = await recordFirstWrites(execution, listStackServices(execution.view, execution.stack));
-    const reason = findInconsistency(
+    let reason = findInconsistency(
       execution,
       results.find(({ state }) => state === 'succeeded'),
     );
     const unchanged = results.find(({ round }) => round === 'unchanged');
-    if (reason === undefined && unchanged) return keepPreviousSet(execution, unchanged, storedSets ?? []);
-    if (reason === undefined) await collectResults(execution, results, nodeWarnings);
+    if (reason === undefined && unchanged) {
+      await execution.advance(() => ({ operation: { warnings: unchanged.warnings } }));
+      await checkRepositoryIfDue(execution, storedSets ?? []);
+      const doubts = execution.operation.automatic ? [] : await checkReusedSet(execution);
+      if (doubts.length === 0) return keepPreviousSet(execution, unchanged);
+      checkWarnings.push(...doubts);
+      reason = doubts.join(', ');
+    }
+    if (reason === undefined) await collectResults(execution, results, [...nodeWarnings, ...checkWarnings]);
     else if (attempt < limits.set_attempts_max) await execution.advance(() => ({ operation: { phase: 'preparing' } }));
     else throw swarmError('STACK_BACKUP_IMPOSSIBLE', { stack: execution.stack, why: reason });
   }
@@ -249,8 +258,7 @@ function isAsInLastSet(
 /** Lets the last set count as one of now. Returns the message for the user. */
 async function keepPreviousSet(
   execution: StackOperationRun,
-  { previous_set, moment, warnings }: VolumeOperation,
-  storedSets: readonly BackupSet[],
+  { previous_set, moment }: VolumeOperation,
 ): Promise<string> {
   const renew = ({ status, partial_set }: StackBackup): Partial<StackBackup> =>
     partial_set?.id === previous_set
@@ -258,9 +266,8 @@ async function keepPreviousSet(
       : { status: withUnchangedData(status, parseTime(moment)) };
   await execution.advance(() => ({
     record: renew(execution.record),
-    operation: { set: { ...execution.operation.set, id: previous_set }, warnings },
+    operation: { set: { ...execution.operation.set, id: previous_set } },
   }));
-  await checkRepositoryIfDue(execution, storedSets);
   return `nothing has changed since the backup set ${previous_set} in ${execution.operation.set.target}`;
 }
 
@@ -405,7 +412,11 @@ async function checkRepositoryIfDue(execution: StackOperationRun, earlier: reado
   const [{ status }, { set, automatic }, { now }] = [execution.record, execution.operation, execution.context];
   if (!isCheckDue(status, now) || mayPostponeCheck({ target: set.target, automatic, earlier }, status, now)) return;
   for (const repository of listSetDestinations(execution.view, execution.operation.set)) {
-    const { found, warnings } = await checkRepository(execution.caller, repository, status);
+    const { found, warnings } = await checkRepository(
+      { ...execution.caller, isDeferrable: automatic },
+      repository,
+      status,
+    );
     await execution.advance(() => ({
       record: { status: { ...execution.record.status, ...found } },
       operation: { warnings: [...execution.operation.warnings, ...warnings] },

@@ -297,3 +297,42 @@ test('a node of the last release neither writes nor holds them, until its upgrad
   await world.pass(17 * MINUTE);
   assert.deepEqual([world.status().holder_ids, world.status('shop_b').holder_ids], [['h3'], ['h3']]);
 });
+
+test("a user's set of an unchanged stack replaces a repository that has lost files", async () => {
+  for (const subject of ['shop_a', '_stack.shop']) {
+    const world = await DefaultWorld.withSet();
+    assert.match(await world.sets.backUp(), /^succeeded: nothing has changed/);
+    const damaged = world.cluster.view.heldRepositories.byVolume(subject).map(({ id }) => id);
+    world.nodes.more['backup-check'] = ({ repository: { held } }) => ({
+      damage: damaged.includes(held!.id) ? 'a pack is missing' : '',
+    });
+    assert.match(await world.sets.backUp(), /^succeeded: stored the backup set/);
+    assert.match(world.sets.record().history.at(-1)!.warnings.join(), /damaged: a pack is missing/);
+    assert.ok(
+      !damaged.includes(
+        world.nodes.requests('backup-store').findLast((request) => request.repository.volumeId === subject)!.repository
+          .held!.id,
+      ),
+    );
+  }
+});
+
+test("a user's set of an unchanged stack fails if restic cannot open a repository", async () => {
+  const world = await DefaultWorld.withSet();
+  world.nodes.before = (name) => {
+    if (name === 'backup-check' || name === 'backup-store') throw swarmError('REPOSITORY_MISSING', { address: 'h2' });
+    return undefined;
+  };
+  assert.match(await world.sets.backUp(), /^failed: .*h2/);
+});
+
+test('only a scheduled set may wait without a limit for the memory of a node', async () => {
+  const world = await DefaultWorld.withSet();
+  const listDeferrable = (): string[] => [
+    ...new Set(world.nodes.calls.splice(0).flatMap(({ name, request }) => ('isDeferrable' in request ? name : []))),
+  ];
+  assert.deepEqual(listDeferrable(), ['backup-store', 'backup-check']);
+  await world.write('later');
+  assert.match(await world.sets.backUp(), /^succeeded: stored/);
+  assert.deepEqual(listDeferrable(), []);
+});

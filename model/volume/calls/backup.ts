@@ -34,6 +34,11 @@ export interface PooledRequest {
   pool?: string | undefined;
 }
 
+export interface DeferrableRequest {
+  /** No user and no task waits for the call, so it may wait for as long as the node's memory is short. */
+  isDeferrable?: boolean;
+}
+
 /** A command in a running container of a task. */
 export interface ContainerExecRequest {
   containerId: string;
@@ -181,34 +186,35 @@ export interface BackupCalls {
   };
   /** Stores an unconfirmed snapshot. With `create`, creates the repository if it is missing. */
   'backup-store': {
-    request: PooledRequest & {
-      repository: ResticRepository;
-      create: boolean;
-      source: BackupSource;
-      node: string;
-      generation: number;
-      set?: BackupSetTags;
-      /**
-       * Makes the node wait for the caller's signal, so that the volume's tasks need not be stopped while restic's
-       * container is started and removed. The steps are:
-       *
-       * 1. The node sends one byte once the container runs.
-       * 2. The caller sends only heartbeats as its upload, and ends the upload to give the signal.
-       * 3. The node reads the volume, and sends another byte.
-       */
-      onCue?: boolean;
-      /**
-       * The caller can send its upload again. So the node does not first look for locks, and throws REPOSITORY_LOCKED
-       * even for a stale one. The caller then repeats the call without this flag.
-       */
-      isRepeatable?: boolean;
-      before?: ContainerExecRequest;
-      /**
-       * A command that runs after the backup, as `before` runs before it. It also runs if the call fails, or its
-       * connection ends.
-       */
-      after?: ContainerExecRequest;
-    };
+    request: PooledRequest &
+      DeferrableRequest & {
+        repository: ResticRepository;
+        create: boolean;
+        source: BackupSource;
+        node: string;
+        generation: number;
+        set?: BackupSetTags;
+        /**
+         * Makes the node wait for the caller's signal, so that the volume's tasks need not be stopped while restic's
+         * container is started and removed. The steps are:
+         *
+         * 1. The node sends one byte once the container runs.
+         * 2. The caller sends only heartbeats as its upload, and ends the upload to give the signal.
+         * 3. The node reads the volume, and sends another byte.
+         */
+        onCue?: boolean;
+        /**
+         * The caller can send its upload again. So the node does not first look for locks, and throws REPOSITORY_LOCKED
+         * even for a stale one. The caller then repeats the call without this flag.
+         */
+        isRepeatable?: boolean;
+        before?: ContainerExecRequest;
+        /**
+         * A command that runs after the backup, as `before` runs before it. It also runs if the call fails, or its
+         * connection ends.
+         */
+        after?: ContainerExecRequest;
+      };
     /** `backups` is the result of `backup-list`, if the node had to list them anyway. */
     result: { snapshot: string; bytes: number; addedBytes: number; warnings: string[]; backups?: StoredBackup[] };
   };
@@ -278,16 +284,20 @@ export interface BackupCalls {
   'backup-clock': { request: Record<string, never>; result: { time: string } };
   /**
    * Frees unused space, and reads a part of the data, or all of it with `whole`. `damage` is "" if the check passes.
+   * With `isBrief`, it does so only if files of the repository are missing. A node of 0.24.0 always does.
    */
   'backup-check': {
-    request: PooledRequest & { repository: ResticRepository; whole?: boolean };
+    request: PooledRequest & DeferrableRequest & { repository: ResticRepository; whole?: boolean; isBrief?: boolean };
     result: { damage: string };
   };
   /**
    * Removes these snapshots of a held repository, and then all data that no snapshot needs. It also works while the
    * holder is over its budget. Snapshots that are missing are no error.
    */
-  'backup-prune': { request: PooledRequest & { repository: ResticRepository; forget: string[] }; result: object };
+  'backup-prune': {
+    request: PooledRequest & DeferrableRequest & { repository: ResticRepository; forget: string[] };
+    result: object;
+  };
   /**
    * Fills a new staging volume with a backup, verifies it, and syncs it to disk. After a failure, nothing is left. All
    * kinds but `files` need `loader`. Without `replay`, a base backup is restored to the moment at which it finished.
