@@ -64,7 +64,7 @@ async function waitForAnyPort(
   await pause(clock, limits.listener_settle_ms, signal);
 }
 
-const isLoopback = (host: string): boolean => host.startsWith('127.') || host === '::1';
+export const isLoopback = (host: string): boolean => host.startsWith('127.') || host === '::1';
 
 /**
  * Whether the task uses the network namespace of another service (`network_owner`) or of the host, whose listeners may

@@ -21,6 +21,7 @@ import { FreezeService } from '../freeze/service.js';
 import { findHolderFolder } from '../holder/folder.js';
 import { RemovalCleaner } from '../holder/removal.js';
 import { HolderService } from '../holder/service.js';
+import { createListenerHandlers } from '../ready/calls.js';
 import { MemoryGate } from '../memory-gate.js';
 import type { FetchFileset } from '../project/fileset-cache.js';
 import { ProjectMountManager } from '../project/project-mounts.js';
@@ -183,6 +184,7 @@ export class NodeTunnels {
       ...createLayerHandlers(this.#engine.client, builtImages),
       ...new FolderBackupService(this.#staging, volumeGuard.engine, clock).calls,
       ...createHostPathHandlers(this.#engine.client, clock, listSharedFolders),
+      ...createListenerHandlers(options.host.engine, isTaskContainer),
       ...this.#backups.calls,
       ...this.freezes.calls,
       ...holder.calls,

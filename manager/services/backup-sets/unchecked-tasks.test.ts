@@ -12,6 +12,8 @@ import { prepareVirtualTime } from './testing/set-world.js';
 await prepareVirtualTime();
 
 const COPY = 'shop-rehearsal';
+/** No backup restarts the original. */
+const FREEZE = { target: 'vault', method: 'freeze' } as const;
 
 /** The seconds after which the program of an image, which has no check, listens or exits in the copy. */
 type Program = { listens?: number; exits?: number };
@@ -62,6 +64,25 @@ for (const [name, old, next, expected] of REHEARSALS)
     await world.pass();
     assert.deepEqual(world.listRunning(), [result.startsWith('failed') ? 'app:1' : 'app:2']);
   });
+
+test('a rehearsal waits for no listener if the original has long run without one', async () => {
+  const world = await open({ stack_backup: FREEZE });
+  await world.cluster.settle(limits.route_hold_ms);
+  world.sets.nodes.more['task-listens'] = () => ({ isSilent: true });
+  await world.submit([createAppSpec('2', { stack_backup: FREEZE })], { rehearse: true });
+  const result = await runCopy(world, { 'app:1': {}, 'app:2': {} });
+  assert.match(result, /^succeeded: the new version runs .* no check or open port shows that app works/);
+  const { requested_at, ended_at } = world.cluster.view.stackBackups.get(COPY)!.history.at(-1)!;
+  assert.ok(parseTime(ended_at) - parseTime(requested_at) < limits.route_hold_ms, result);
+});
+
+test('an original that has just started is not taken for a worker', async () => {
+  const world = await open();
+  const listensAt = (): number => parseTime(world.cluster.task('shop_app').running_since) + 50_000;
+  world.sets.nodes.more['task-listens'] = () => ({ isSilent: world.cluster.clock.now() < listensAt() });
+  await world.submit([createAppSpec('2')], { rehearse: true });
+  assert.match(await runCopy(world, { 'app:1': { listens: 50 }, 'app:2': {} }), /^failed: .*does not listen/);
+});
 
 const TESTS: [string, Program, RegExp][] = [
   ['a server is healthy', SERVER, /^succeeded: .*all services of its copy became healthy$/],

@@ -64,6 +64,8 @@ export class NodeCalls {
       ...promotionCalls(servers, observer),
       'archive-command': (request, host) => runScript(servers, host, request),
       'backup-save-memory': ({ containerId }, host) => ({ obstacle: this.saveMemory(host, containerId) }),
+      // A rehearsal then waits for the reports of its copy, as with a node of the last release.
+      'task-listens': () => ({ isSilent: false }),
       ...logCalls,
       ...previewCalls,
       'image-clean': () => ({}),

@@ -118,6 +118,7 @@ export class FakeNodes {
       snapshots.splice(0, Infinity, ...snapshots.filter(({ snapshot }) => !forget.includes(snapshot)));
       return {};
     },
+    'task-listens': () => ({ isSilent: false }),
     'image-prepare': () => ({}),
     // A host folder has its text under the name of its record.
     'folder-check': () => ({ file: '' }),
