@@ -22,7 +22,7 @@ export const listBackedUpFolders = (path: string, { volumes }: Pick<LostFolderVi
 
 /** Returns the record with a backup of what the task's service had at the path, on a node that is down or removed. */
 export const findLostFolder = (
-  { service_name }: Task,
+  { service_name }: Pick<Task, 'service_name'>,
   path: string,
   view: Pick<LostFolderView, 'volumes' | 'nodes'>,
 ): Volume | undefined =>

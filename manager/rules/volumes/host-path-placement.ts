@@ -24,6 +24,7 @@ import { fitsPlacement } from '../../../model/service/placement.js';
 import { isDesiredToRun, occupiesNode } from '../../../model/task/state.js';
 import { listVolumeBindings } from '../../../model/volume/binding.js';
 import { listEnclosingRecordNames } from '../../../model/volume/host-folder.js';
+import { findLostFolder } from '../../../model/volume/lost-folders.js';
 import type { MountingTask } from '../../../model/volume/names.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import type { HostPath, Node, Service, Task } from '../../../proto/types.js';
@@ -103,7 +104,9 @@ export class HostPathPlacement {
     this.#dataBinds = binds.filter((bind) => service && mustFollowData(service.spec, bind, task));
     this.requirements = binds.map((bind) => ({
       ...bind,
-      ...(service && this.#dataBinds.includes(bind) ? this.#findDataRequirement(bind, service) : NO_DATA_NEEDED),
+      ...(service && this.#dataBinds.includes(bind)
+        ? { ...this.#findDataRequirement(bind, service), creates: bind.creates && !awaitsRestore(view, service, bind) }
+        : NO_DATA_NEEDED),
     }));
   }
 
@@ -252,6 +255,10 @@ export class HostPathPlacement {
     });
   }
 }
+
+/** An empty folder would hide the loss, and its backups would let those with the data expire. */
+const awaitsRestore = (view: StoreView, { spec }: Service, { path }: HostBind): boolean =>
+  findLostFolder({ service_name: spec.name }, path, view)?.host_folder?.is_written ?? false;
 
 const NO_DATA_NEEDED = { needs: 'any', nodesWithPath: [] } as const;
 

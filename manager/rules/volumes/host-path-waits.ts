@@ -166,7 +166,8 @@ function describeMissingPath(
   if (lost && restore) {
     const node = view.nodes.get(lost.node_id);
     const place = node ? `is on node ${getNodeName(node)}, which` : 'was on a node that';
-    return `the data in ${path} ${place} ${describeNodeProblem(node, [])}. To end the wait, ${restore}`;
+    const fresh = !node && cause === 'missing' ? '. To begin without that data, create the folder on a node' : '';
+    return `the data in ${path} ${place} ${describeNodeProblem(node, [])}. To end the wait, ${restore}${fresh}`;
   }
   if (cause === 'elsewhere') {
     const isCopied = lacking.every((node) => !isMissingOrEmpty(getHostPathState(node, path)));

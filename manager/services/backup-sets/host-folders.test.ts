@@ -33,7 +33,7 @@ async function write(world: DefaultWorld, text: string, path = DATA): Promise<vo
 
 /** The stack is deployed in /srv/shop. Its service mounts the path, which only h1 has, and a volume. */
 async function deploy(mount: string, overrides: SpecOverrides): Promise<DefaultWorld> {
-  const path = mount.replace(':ro', '');
+  const path = mount.replace(/:\w+$/, '');
   const world = await DefaultWorld.open({});
   const callNode = (node: string, _: string, { paths }: { paths: string[] }) =>
     Promise.resolve({
@@ -112,6 +112,27 @@ test('the removal of a lost node names the restore of its folder', async () => {
   assert.throws(remove, { message: /even if it is empty$/ });
   await cluster.setDown('h1');
   assert.throws(remove, { message: /To bring back its last backup, first use "swarm node restore h1"$/ });
+});
+
+test('after the removal of its host, a task that may create its folder waits for the restore', async () => {
+  const world = await deploy(`${DATA}:create`, {});
+  const { cluster } = world;
+  await world.deploy({ a: '' }, mounting([`${DATA}:create`]));
+  await write(world, 'first');
+  await world.pass(3 * MINUTE);
+  await cluster.setDown('h1');
+  await cluster.change({ action: 'remove', kind: 'node', object: cluster.view.nodes.get('h1')! });
+  await world.pass(5 * MINUTE);
+  assert.deepEqual(
+    listRunning(world)
+      .filter(({ node_id }) => node_id !== 'h1')
+      .map(({ node_id }) => node_id),
+    [],
+  );
+  assert.match(JSON.stringify(buildTestHealth(cluster).troubles), /swarm node restore/);
+  assert.match(await restore(world), /^succeeded/);
+  const [task] = listRunning(world).filter(({ node_id }) => node_id !== 'h1');
+  assert.equal(world.nodes.data.get(`${task?.node_id}:${formatFolderRecordName(DATA)}`), 'first');
 });
 
 test("a copy writes to its own data in place of the project's folder", async () => {
