@@ -105,6 +105,10 @@ export const questionErrors = {
     'Restart it with the append-only file?',
   ),
   DUMP_PIPE: defineQuestion('{changes}. To keep the pipe, run swarm with --accept dump-pipe', 'Keep the pipe?'),
+  RARER_BACKUPS: defineQuestion(
+    '{changes}. To go on with the rarer backups, run swarm with --accept rarer-backups',
+    'Go on with the rarer backups?',
+  ),
   // Those of `swarm upgrade` (cli/hosts/upgrade/questions.ts).
   LOST_PATH: defineQuestion(
     '{changes}. To upgrade anyway, run swarm with --accept lost-path',

@@ -32,7 +32,10 @@ test('a slot keeps what its tasks write to anonymous volumes', async (t) => {
   const layers = [await layerOf([...(await base()), ...defaults])];
   await loadImage(lab, { name: 'notes', config: { Volumes: { '/data': {}, '/defaults': {} } }, layers });
 
-  const deploy = async (release: number, { volumes = [] as string[], more = {} } = {}): Promise<string> => {
+  const deploy = async (
+    release: number,
+    { volumes = [] as string[], more = {}, flags = [] as string[] } = {},
+  ): Promise<string> => {
     const app = {
       image: 'notes',
       command: ['sh', '-c', 'chown -R nobody /defaults; echo x >>/cache/page; exec sleep 1000000'],
@@ -43,7 +46,7 @@ test('a slot keeps what its tasks write to anonymous volumes', async (t) => {
       deploy: QUICK,
     };
     const file = write('compose.json', JSON.stringify({ services: { app }, volumes: { data: {} }, ...more }));
-    const { code, stdout, stderr } = await cluster.trySwarm('stack', 'deploy', '-c', file, 'notes');
+    const { code, stdout, stderr } = await cluster.trySwarm('stack', 'deploy', ...flags, '-c', file, 'notes');
     assert.equal(code, 0, stderr);
     return stdout + stderr;
   };
@@ -81,7 +84,8 @@ test('a slot keeps what its tasks write to anonymous volumes', async (t) => {
 
   await chapter('a backup of the stack, a move, and a restore', async () => {
     await new Vault(t).addTo(cluster);
-    await deploy(2, { more: { 'x-backup': { to: 'vault', schedule: '0 3 29 2 *' } } });
+    const more = { 'x-backup': { to: 'vault', schedule: '0 3 29 2 *' } };
+    await deploy(2, { more, flags: ['--accept', 'rarer-backups'] });
     await assertKeptAfter(() => cluster.swarm('stack', 'backup', 'notes'));
     const other = hostOf(cluster, getTask()) === 'h1' ? 'h2' : 'h1';
     await assertKeptAfter(() => cluster.swarm('volume', 'move', name, other));

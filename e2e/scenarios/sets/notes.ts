@@ -38,9 +38,11 @@ export class Notes {
     return this.type('docker ps -q --filter name=notes_web');
   }
 
-  async deploy(settings: object = {}): Promise<void> {
+  async deploy(settings: object = {}, flags = ''): Promise<void> {
     const file = JSON.stringify({ ...settings, services: SERVICES, volumes: { index: {} } });
-    await this.type(`echo '${file}' >compose.yaml; swarm stack deploy --resolve-image never -c compose.yaml notes`);
+    await this.type(
+      `echo '${file}' >compose.yaml; swarm stack deploy ${flags} --resolve-image never -c compose.yaml notes`,
+    );
   }
   async create(): Promise<void> {
     await this.type('mkdir data; echo untitled >title; echo dark >settings');

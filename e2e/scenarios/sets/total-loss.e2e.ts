@@ -81,7 +81,7 @@ test('total loss: a new host serves the site from the target alone, and each row
   });
 
   await chapter('a set in a target has them too, and a test and an extract leave them alone', async () => {
-    await notes.deploy({ 'x-backup': { to: 'vault', schedule: '@never' } });
+    await notes.deploy({ 'x-backup': { to: 'vault', schedule: '@never' } }, '--accept rarer-backups');
     await notes.type('swarm stack backup notes');
     await notes.damage();
     await notes.type('swarm stack restore --test notes');

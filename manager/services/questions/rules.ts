@@ -12,6 +12,7 @@ import { findDumpPipes } from './dump-pipe.js';
 import { findKeycloakOverlaps } from './keycloak.js';
 import { findOpenDatabases } from './open-database.js';
 import { findPortTakeovers } from './port-takeover.js';
+import { findRarerBackups } from './rarer-backups.js';
 import { findRenamedStack } from './renamed-stack.js';
 import { findOmittedFiles, findOtherRepository, findReplacedEdit, findUnselectedServices } from './sources.js';
 import { findChangedVariables, findEmptyVariables, findRereadValues, findUnreadBuildVariables } from './variables.js';
@@ -32,6 +33,7 @@ const RULES: readonly QuestionRule[] = [
   findNewDatabasePasswords,
   findIgnoredSnapshots,
   findDumpPipes,
+  findRarerBackups,
   findPortTakeovers,
   findOpenDatabases,
   findAppUpgradeRisks,

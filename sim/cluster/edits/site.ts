@@ -127,7 +127,10 @@ export class Site {
     const before = this.revision;
     try {
       // No image of the site converts data.
-      const options = { timeout: millisToNanos(TIMEOUT), accept: ['EARLIER_IMAGE', 'UPGRADE_WITHOUT_BACKUP'] };
+      const options = {
+        timeout: millisToNanos(TIMEOUT),
+        accept: ['EARLIER_IMAGE', 'UPGRADE_WITHOUT_BACKUP', 'RARER_BACKUPS'],
+      };
       const { revision, specs } = await deploy(context, await plan(context), options, ignore);
       if (!revision) return { end: 'unchanged', message: '' };
       const ended = await followRevision(context, { revision, until: 'over', deployed: specs }, (progress) => {
