@@ -12,9 +12,11 @@ import {
 import { describeStatusQueue } from '../../model/follow/status-queue.js';
 import { describeCommitVerdict, judgeHeadCommit, listCommitVerdicts } from '../../model/follow/verdict.js';
 import { formatCommitId } from '../../model/revision/commit.js';
+import { adoptWarnings } from '../../model/warnings/warning.js';
 import type { GitCommit, StackFollow } from '../../proto/types.js';
 import { joinLines } from './escape.js';
 import { renderList, type ListColumn } from './list.js';
+import { formatWarning } from './warning.js';
 
 const formatHeadId = (commit: GitCommit | undefined): string => (commit ? formatCommitId(commit) : '');
 
@@ -66,7 +68,7 @@ export function renderFollow(follow: StackFollow, now: Millis): string {
   return joinLines([
     `Stack ${id} follows ${describeFollowSource(follow)}`,
     ...Object.entries(rows).flatMap(([name, value]) => (value === '' ? [] : `  ${`${name}:`.padEnd(13)}${value}`)),
-    ...(head?.outcome === 'live_with_warnings' ? head.warnings.map((text) => `Warning: ${text}`) : []),
+    ...(head?.outcome === 'live_with_warnings' ? adoptWarnings(head.warnings).map(formatWarning) : []),
     ...(advice[state] === undefined ? [] : [advice[state]]),
   ]);
 }
