@@ -11,6 +11,7 @@ import { resolveVariableValues, withVariableValues } from '../../../../agent/dep
 import { must } from '../../../../lib/assert.js';
 import { SeededRandom } from '../../../../lib/random.js';
 import { needsEntryPoint } from '../../../../manager/data/standby/postgres/server.js';
+import { readStackVariables } from '../../../../manager/rules/objects/variables.js';
 import { listVariables } from '../../../../manager/services/requests/variables.js';
 import type { StoreView } from '../../../../manager/store/types.js';
 import { toWorkload } from '../../../../model/directories/sharing.js';
@@ -18,6 +19,7 @@ import { expandContainerSpec, type TemplateContext } from '../../../../model/tem
 import { buildFirstSlotTask } from '../../../../model/volume/policy.js';
 import type { VariableList } from '../../../../proto/gen/swarm/v1/VariableList.js';
 import { makeConfig, makeSecret, makeServiceSpec } from '../../../../proto/objects.js';
+import { withSecretValues } from '../../../../stackfiles/builds.js';
 import { convertProject } from '../../../../stackfiles/convert/convert.js';
 import { withDefaultUpdateOrders } from '../../../../stackfiles/convert/default-orders.js';
 import type { LoadInput } from '../../../../stackfiles/load.js';
@@ -94,7 +96,11 @@ async function observeDeploy(
       standbyUsesEntryPoint: spec.volumes.some(({ standby }) => standby) && needsEntryPoint(written),
     };
   });
-  return { running, networks, builds: loaded.builds };
+  const { values } = readStackVariables(view, stack);
+  const builds = loaded.builds.map((build) =>
+    withSecretValues(build, (name) => values.get(name)?.spec.data.toString()),
+  );
+  return { running, networks, builds };
 }
 
 test('an import changes nothing of a deploy but what it names', async (t) => {
