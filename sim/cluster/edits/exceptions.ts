@@ -33,6 +33,13 @@ export const EXCEPTIONS: readonly Exception[] = [
     why: 'tasks that run already do not wait for a new dependency',
   },
   {
+    after: 'deploy',
+    keys: /\.(deploy|ports|x-route|x-ready)\b/,
+    differs:
+      /\.restart_policy(: null, not missing|\.condition: missing, not on_failure|\.max_attempts: missing, not 0)$/,
+    why: 'a service that restarts after every exit keeps that until its file has "restart"',
+  },
+  {
     after: 'rollback',
     keys: /^volumes\./,
     differs: /^spec\.[^.]+\.volumes\./,
