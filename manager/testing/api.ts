@@ -12,6 +12,7 @@ type Options = Parameters<typeof createClusterApi>[0];
 export function apiWith(given: Pick<Options, 'store' | 'clock' | 'random'> & Partial<Options>): ClusterApi {
   const usual = {
     log: silentLog,
+    identity: { current: { nodeId: 'h1' } },
     barrier: () => Promise.resolve(),
     leaderAddr: () => undefined,
     samples: NO_SAMPLES,
