@@ -9,7 +9,7 @@ import type { HostPathCalls } from '../../host-paths/calls.js';
 import type { NodeLogCalls } from '../../logs/calls.js';
 import type { ProjectCalls } from '../../project/calls.js';
 import type { ProxyNodeCalls } from '../../route/calls.js';
-import type { TaskCalls } from '../../task/calls.js';
+import type { NodeTaskCalls } from '../../task/calls.js';
 import type { AnonymousCalls } from './anonymous.js';
 import type { ArchiveCalls } from './archive.js';
 import type { BackupCalls } from './backup.js';
@@ -30,7 +30,7 @@ import type { TransferCalls } from './transfer.js';
  */
 export type NodeCallSchema = DiskCalls &
   SurveyCalls &
-  TaskCalls &
+  NodeTaskCalls &
   BuildCalls &
   AnonymousCalls &
   ComposeCalls &
