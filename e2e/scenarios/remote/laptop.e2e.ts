@@ -158,7 +158,10 @@ test('laptop: a cluster, a deploy with builds and a rollback from another machin
     for (const command of ['swarm stack deploy --build other', 'swarm image push busybox']) {
       const { code, stderr } = await lab.exec(LAPTOP, shell(command), { env: { SWARM_CREDENTIALS: credentials } });
       assert.equal(code, 1, command);
-      assert.match(stderr, /ci may change only the stack shop, and not the (service other_web|image busybox)/);
+      assert.match(
+        stderr,
+        /ci may change only the stack shop, and not the (network other_default|service other_web|image busybox)/,
+      );
       assert.doesNotMatch(stderr, /Building/);
     }
   });
