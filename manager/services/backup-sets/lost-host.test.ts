@@ -120,7 +120,10 @@ test('a service with only a folder is offered its restore, also once its node is
   assert.match(trouble!.advice, /^Restore folder \/srv\/shop\/data with "swarm node restore", which gives up/);
   assert.deepEqual(trouble!.node_restore?.node_ids, ['h3']);
   assert.match(whileDown, /bring the node back, or restore its last backup with "swarm node restore h3"/);
-  assert.match(readError(world), /was removed\. To end the wait, restore its last backup with "swarm node restore"$/);
+  assert.match(
+    readError(world),
+    /was removed\. To end the wait, restore its last backup with "swarm node restore"\. To begin without that data, create the folder on a node$/,
+  );
   await restore(world, []);
   assert.equal(readServed(world), 'first');
 });
@@ -133,7 +136,10 @@ test('the restore of a folder is not offered while its holder is down, or if its
   await removeNode(world);
   await world.cluster.setDown(holder);
   await world.pass(MINUTE);
-  assert.match(readError(world), /To end the wait, bring back h\d, which has the backup of \/srv\/shop\/data$/);
+  assert.match(
+    readError(world),
+    /To end the wait, bring back h\d, which has the backup of \/srv\/shop\/data\. To begin without that data, create the folder on a node$/,
+  );
   await world.cluster.setUp(holder);
   await world.deploy({ a: '' }, mounting([DATA, '/srv/absent:ro']));
   await world.pass(MINUTE);
