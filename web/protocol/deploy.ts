@@ -12,7 +12,7 @@ export interface UploadedFile {
   /** Set if the user has edited a file from their disk: its content there. Null for a file that the disk lacks. */
   original?: string | null;
   /** The file belongs to a database, which no deploy sends. `data` has only enough to recognize that. */
-  isStub?: true;
+  isTruncated?: true;
 }
 
 /** Everything that the stack's files can refer to. Nothing is read from the server's disk or environment. */

@@ -25,7 +25,7 @@ export interface DraftFile {
   /** Where the file came from: the user's disk, the stack's stored files, or "New file". */
   source: 'disk' | 'stack' | 'editor';
   /** As in `UploadedFile`. */
-  isStub?: true;
+  isTruncated?: true;
 }
 
 export const createDraftFile = (path: string, bytes: Uint8Array, isCompose = false): DraftFile => ({
@@ -47,7 +47,7 @@ export const toUploadedFile = (file: DraftFile): UploadedFile => ({
   data: toBase64(file.bytes),
   ...(file.source === 'editor' && { original: null }),
   ...(file.source === 'disk' && isEdited(file) && { original: toBase64(file.originalBytes) }),
-  ...(file.isStub && { isStub: true }),
+  ...(file.isTruncated && { isTruncated: true }),
 });
 
 /** Returns the bytes that the file takes in an upload. */

@@ -106,7 +106,7 @@ class MountWalk {
       (name) => detectDatabaseFolder([name]) && !this.#isIgnored(joinPath(path, name), false),
     );
     if (isWritable && path !== '.' && signature !== undefined)
-      return this.#addStub(joinPath(path, signature), new Uint8Array());
+      return this.#addTruncated(joinPath(path, signature), new Uint8Array());
     for (const { name, isFolder } of entries.toSorted((a, b) => (a.name < b.name ? -1 : 1))) {
       const child = [folder, joinPath(inner, name), joinPath(path, name)] as const;
       if (this.result.error !== '') return;
@@ -116,16 +116,16 @@ class MountWalk {
   }
 
   async #addFile(folder: LocalFolder, inner: string, path: string): Promise<void> {
-    if (this.#isIgnored(path, false)) return this.#addStub(path, new Uint8Array());
+    if (this.#isIgnored(path, false)) return this.#addTruncated(path, new Uint8Array());
     const file = await folder.find(inner);
     if (!file) throw new DOMException(path, 'NotFoundError');
     const head = this.#isWritable(path) ? await readBytes(file.slice(0, HEAD_BYTES)) : undefined;
-    if (head && detectDatabaseFile(head)) this.#addStub(path, head);
+    if (head && detectDatabaseFile(head)) this.#addTruncated(path, head);
     else if (this.#admit(file.size)) this.result.files.push(createDraftFile(path, await readBytes(file)));
   }
 
-  #addStub(path: string, head: Uint8Array): void {
-    if (this.#admit(head.length)) this.result.hiddenFiles.push({ ...createDraftFile(path, head), isStub: true });
+  #addTruncated(path: string, head: Uint8Array): void {
+    if (this.#admit(head.length)) this.result.hiddenFiles.push({ ...createDraftFile(path, head), isTruncated: true });
   }
 
   #admit(size: number): boolean {

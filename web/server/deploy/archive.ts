@@ -17,8 +17,8 @@ const VARIABLES_FILE = 'stack-variables.env';
 /** Returns a tar.gz. Whoever deploys chooses the paths, so none may lead out of the folder, or into ".git". */
 export async function packUpload({ files, variables }: StackUpload): Promise<Buffer> {
   const contents = new Map(
-    files.flatMap(({ path, data, isStub }) => {
-      if (isStub || (path === DEFAULT_ENV_FILE && data === '')) return [];
+    files.flatMap(({ path, data, isTruncated }) => {
+      if (isTruncated || (path === DEFAULT_ENV_FILE && data === '')) return [];
       const moved = `_outside${posix.resolve('/', path).replace(/\/\.(?=git(\/|$))/gi, '/_')}`;
       return [[isInsideCheckout(path) ? path : moved, Buffer.from(data, 'base64')] as const];
     }),

@@ -33,7 +33,7 @@ const fileSchema = v.object({
   path: pathSchema,
   data: v.string(),
   original: v.exactOptional(v.nullable(v.string())),
-  isStub: v.exactOptional(v.literal(true)),
+  isTruncated: v.exactOptional(v.literal(true)),
 });
 const uploadSchema: InputSchema<StackUpload> = v.object({
   folders: pathsSchema,

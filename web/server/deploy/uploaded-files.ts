@@ -32,7 +32,7 @@ export class UploadedFiles {
     this.folder = folder;
     this.#files = new Map(
       files
-        .filter(({ isStub }) => !isStub)
+        .filter(({ isTruncated }) => !isTruncated)
         .map(({ path, data }) => [this.toVirtualPath(path), { path, bytes: Buffer.from(data, 'base64') }]),
     );
   }

@@ -26,7 +26,13 @@ export interface UploadTree extends Pick<StackUpload, 'files' | 'folders'> {
   deployed: DeployedEntries;
 }
 
-type TreeEntry = { stats: ProjectFileStats; data?: Buffer; isStub?: boolean; target?: string; names?: Set<string> };
+type TreeEntry = {
+  stats: ProjectFileStats;
+  data?: Buffer;
+  isTruncated?: boolean;
+  target?: string;
+  names?: Set<string>;
+};
 
 const createStats = (type: number, mode: number, size = 0): ProjectFileStats => ({
   mode,
@@ -59,7 +65,11 @@ function buildEntries({ top, projectFolder, files, folders = [], deployed }: Upl
       throw swarmError('INVALID_FIELD', { field: 'path', value: file.path, expected: 'a file' });
     const old = before.get(path);
     const mode = old?.kind === 'file' ? old.mode : guessFileMode(data);
-    add(path, { stats: createStats(constants.S_IFREG, mode, data.length), data, isStub: file.isStub === true });
+    add(path, {
+      stats: createStats(constants.S_IFREG, mode, data.length),
+      data,
+      isTruncated: file.isTruncated === true,
+    });
   }
   const filled = new Set([...before.keys()].map((path) => posix.dirname(path)));
   for (const [path, entry] of before) {
@@ -77,8 +87,8 @@ function toFileSystem(entries: ReadonlyMap<string, TreeEntry>): ProjectFileSyste
     throw Object.assign(new Error('no such file'), { code: 'ENOENT', syscall: 'lstat' });
   };
   const readFile = (path: string): Buffer => {
-    const { data, isStub } = get(path);
-    if (isStub) throw new Error('the browser took it for a database, and has not sent it');
+    const { data, isTruncated } = get(path);
+    if (isTruncated) throw new Error('the browser took it for a database, and has not sent it');
     return must(data, 'a file');
   };
   return {
