@@ -18,7 +18,7 @@ export interface MountedFiles {
   sources: readonly LocalFolder[];
   mounts: Mounts;
   files: DraftFile[];
-  /** The files of the ignore rules, and the stubs of databases. */
+  /** The files of the ignore rules, and the first bytes of databases. */
   hiddenFiles: DraftFile[];
   /** As in `StackUpload.folders`. */
   folderPaths: string[];
