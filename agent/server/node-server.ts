@@ -59,6 +59,7 @@ const ALLOWED_REQUESTS: readonly (readonly [methods: string, pattern: string])[]
   ['POST', '/exec/{exec}/(start|resize)'],
   ['GET', '/images/[^/].*/(json|get)'],
   ['POST', '/images/(load|prune)'],
+  ['POST', '/images/create'], // renews the base images of builds
   ['POST', '/(build|grpc|session|images/[^/]+/tag)'], // BuildKit uses /grpc and /session
   ['DELETE', String.raw`/images/swarm\.internal/.+:draft-\w+`],
   ['POST', CLEAR_LOGS_PATH],
@@ -91,10 +92,11 @@ function getCallName({ method, url = '/' }: IncomingMessage): string {
   return method === 'POST' && path.startsWith(CALLS_PATH) ? path.slice(CALLS_PATH.length) : '';
 }
 
-/** Whether a request that builds or tags an image gives it only names that belong to the swarm. */
-function namesOnlyBuiltImages({ path, query }: RequestTarget): boolean {
+/** Only a registry decides what an image outside the swarm's own names contains. */
+function keepsForeignImageNames({ path, query }: RequestTarget): boolean {
   const isBuilt = (name: string): boolean => parseBuiltImageStack(name) !== undefined;
   if (path === '/build') return query.has('t') && query.getAll('t').every(isBuilt);
+  if (path === '/images/create') return Boolean(query.get('fromImage')) && !query.has('fromSrc');
   return !/^\/images\/.+\/tag$/.test(path) || isBuilt(`${query.get('repo')}:${query.get('tag')}`);
 }
 
@@ -246,7 +248,7 @@ export class NodeServer {
     const target = parseRequestTarget(url);
     const { path, query } = target;
     const matcher = ALLOWED_MATCHERS.find((call) => call.methods.includes(method) && call.path.test(path));
-    if (!matcher || target.node !== undefined || !namesOnlyBuiltImages(target))
+    if (!matcher || target.node !== undefined || !keepsForeignImageNames(target))
       throw swarmError('NOT_FOR_MANAGERS', { method, path });
     const { container, exec } = matcher.path.exec(path)?.groups ?? {};
     const id = exec === undefined ? container : await this.#findExecContainer(exec);
