@@ -72,7 +72,8 @@ export async function followHomelab(t: TestContext, cluster: Cluster, git: LabGi
       'swarm stack share vpn path:/srv/apps/vpn capability:NET_ADMIN port:853',
       'swarm stack share notes path:/srv/apps/notes.conf:ro path:/srv/apps/notes',
     ]);
-    assert.match(await inTask('media_player', 'cat /films/file; touch /films/new'), /^a film\n.*Read-only/);
+    assert.equal(await inTask('media_player', 'cat /films/file'), 'a film\n');
+    assert.match(await inTask('media_player', 'touch /films/new'), /Read-only/);
     assert.match(await inTask('media_loader', 'mknod /data/null c 1 3'), /not permitted/);
     assert.match(await inTask('vpn_tunnel', 'ip link set lo mtu 1400 && grep localtime /proc/mounts'), / ro,/);
     assert.equal(await inTask('notes_app', 'cp /etc/notes.conf /uploads/file'), '');
