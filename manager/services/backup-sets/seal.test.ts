@@ -25,6 +25,13 @@ test('a manifest opens with a present or former key, and only as the set that it
   });
 });
 
+test('manifests share a salt only if they share a recovery key, and never a nonce', async () => {
+  const [first, second, other] = await Promise.all(['a', 'a', 'b'].map((key) => sealManifest(manifest, key)));
+  assert.deepEqual(first?.subarray(0, 16), second?.subarray(0, 16));
+  assert.notDeepEqual(first?.subarray(16, 28), second?.subarray(16, 28));
+  assert.notDeepEqual(first?.subarray(0, 16), other?.subarray(0, 16));
+});
+
 test('it has the documented format', async () => {
   const sealed = await sealManifest(manifest, 'key');
   const key = scryptSync('key', sealed.subarray(0, 16), 32, { N: 32768, r: 8, p: 1, maxmem: 2 ** 26 });

@@ -6,7 +6,7 @@
  * key, a second password of the target that no worker gets. That hides the secrets from workers, and prevents them from
  * forging services that a restore would start.
  */
-import { randomBytes, scrypt } from 'node:crypto';
+import { createHmac, randomBytes, scrypt } from 'node:crypto';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { openPieces, SEAL_KEY_BYTES, sealPieces } from '../../../lib/seal.js';
@@ -15,12 +15,27 @@ import type { BackupSet, BackupTarget, SetManifest } from '../../../proto/types.
 
 const SALT_BYTES = 16;
 const SCRYPT_COST = { N: 2 ** 15, r: 8, p: 1, maxmem: 2 ** 26 };
+const DERIVED_KEYS_MAX = 64;
 const manifestCodec = getCodec<SetManifest, SetManifest>('SetManifest');
 
-const deriveKey = (recoveryKey: string, salt: Uint8Array): Promise<Buffer> =>
-  new Promise((resolve, reject) =>
-    scrypt(recoveryKey, salt, SEAL_KEY_BYTES, SCRYPT_COST, (error, key) => (error ? reject(error) : resolve(key))),
-  );
+/** A derivation takes as long as a small backup. So a process has one salt for each recovery key, and keeps its keys. */
+const saltSeed = randomBytes(SALT_BYTES);
+const derivedKeys = new Map<string, Buffer>();
+
+const chooseSalt = (recoveryKey: string): Buffer =>
+  createHmac('sha256', saltSeed).update(recoveryKey).digest().subarray(0, SALT_BYTES);
+
+async function deriveKey(recoveryKey: string, salt: Buffer): Promise<Buffer> {
+  const id = `${salt.toString('hex')} ${recoveryKey}`;
+  const key = await new Promise<Buffer>((resolve, reject) => {
+    const known = derivedKeys.get(id);
+    if (known) resolve(known);
+    else scrypt(recoveryKey, salt, SEAL_KEY_BYTES, SCRYPT_COST, (error, key) => (error ? reject(error) : resolve(key)));
+  });
+  if (derivedKeys.size >= DERIVED_KEYS_MAX) derivedKeys.clear();
+  derivedKeys.set(id, key);
+  return key;
+}
 
 /**
  * Returns the associated data of the encryption; the 1 is the version of the format. It binds the manifest to the
@@ -31,7 +46,7 @@ const formatAssociatedData = ({ cluster_id, stack, id, time }: BackupSet): strin
 
 /** Returns the salt, followed by the format of lib/seal.ts. Throws LIMIT_REACHED. */
 export async function sealManifest(manifest: SetManifest, recoveryKey: string): Promise<Buffer> {
-  const salt = randomBytes(SALT_BYTES);
+  const salt = chooseSalt(recoveryKey);
   const sealed = Buffer.concat([
     salt,
     ...(await sealPieces(await deriveKey(recoveryKey, salt), formatAssociatedData(manifest.set), [
