@@ -74,9 +74,9 @@ async function node(t: TestContext, containers: Record<string, object> = {}) {
   return { seen, asked, dial };
 }
 
-async function status(dial: () => Duplex, line: string) {
+async function status(dial: () => Duplex, line: string, headers = {}) {
   const [method, path] = line.split(' ');
-  const call = request({ method, path, createConnection: dial });
+  const call = request({ method, path, headers, createConnection: dial });
   const answer = await new Promise<IncomingMessage>((resolve, reject) => {
     call.on('response', resolve).on('error', reject).end();
   });
@@ -138,6 +138,8 @@ test('node server: all other requests are refused, even from a manager', async (
     `GET /node/x/containers/${OWN}/json`,
   ])
     assert.match(await status(dial, line), /^403 .*managers may not call/, line);
+  const asForm = { 'content-type': 'application/x-www-form-urlencoded' };
+  assert.match(await status(dial, 'POST /images/create?fromImage=web', asForm), /^403/);
   assert.deepEqual(seen, []);
 });
 

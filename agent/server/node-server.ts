@@ -1,6 +1,7 @@
 /**
  * The HTTP server for the requests that managers may send to this node's engine: to inspect the containers of its tasks
- * and work in them, to copy and build images, to free disk space, and to work on volumes. All other requests are refused.
+ * and work in them, to copy, pull and build images, to free disk space, and to work on volumes. All other requests are
+ * refused.
  *
  * It does not listen, but serves the connections that the node has opened to a manager. It never serves the swarm's
  * API, or shows a container that belongs to no task.
@@ -92,12 +93,13 @@ function getCallName({ method, url = '/' }: IncomingMessage): string {
   return method === 'POST' && path.startsWith(CALLS_PATH) ? path.slice(CALLS_PATH.length) : '';
 }
 
-/** Only a registry decides what an image outside the swarm's own names contains. */
-function keepsForeignImageNames({ path, query }: RequestTarget): boolean {
-  const isBuilt = (name: string): boolean => parseBuiltImageStack(name) !== undefined;
-  if (path === '/build') return query.has('t') && query.getAll('t').every(isBuilt);
+/** Whether a request leaves the contents of images outside the swarm's own names to their registries. */
+function keepsForeignImageNames({ path, query }: RequestTarget, contentType = ''): boolean {
+  if (!/^\/(build|images\/create|images\/.+\/tag)$/.test(path)) return true;
+  if (/form/i.test(contentType)) return false; // the engine prefers the fields of a form to the query
   if (path === '/images/create') return Boolean(query.get('fromImage')) && !query.has('fromSrc');
-  return !/^\/images\/.+\/tag$/.test(path) || isBuilt(`${query.get('repo')}:${query.get('tag')}`);
+  const names = path === '/build' ? query.getAll('t') : [`${query.get('repo')}:${query.get('tag')}`];
+  return names.length > 0 && names.every((name) => parseBuiltImageStack(name) !== undefined);
 }
 
 /** Splits "name=value". */
@@ -244,11 +246,11 @@ export class NodeServer {
   }
 
   /** Checks that the request is allowed, and returns its parsed URL. Throws NOT_FOR_MANAGERS, CONTAINER_NOT_FOUND. */
-  async #authorize({ method = '', url = '/' }: IncomingMessage): Promise<RequestTarget> {
+  async #authorize({ method = '', url = '/', headers }: IncomingMessage): Promise<RequestTarget> {
     const target = parseRequestTarget(url);
     const { path, query } = target;
     const matcher = ALLOWED_MATCHERS.find((call) => call.methods.includes(method) && call.path.test(path));
-    if (!matcher || target.node !== undefined || !keepsForeignImageNames(target))
+    if (!matcher || target.node !== undefined || !keepsForeignImageNames(target, headers['content-type']))
       throw swarmError('NOT_FOR_MANAGERS', { method, path });
     const { container, exec } = matcher.path.exec(path)?.groups ?? {};
     const id = exec === undefined ? container : await this.#findExecContainer(exec);
