@@ -23,9 +23,11 @@ const BACKED_UP = COMPOSE.replace(
 );
 
 /** Makes a repository on the server itself. The step of its build waits for a file. */
-const MAKE_REPOSITORY = `git init -q -b main /srv/blog; cd /srv/blog
+const MAKE_REPOSITORY = `mkdir /srv/posts; echo hello >/srv/posts/first
+git init -q -b main /srv/blog; cd /srv/blog
 printf '%s\\n' 'FROM busybox' 'RUN until test -e /go-on; do sleep 2; done' >Dockerfile
-echo 'services: {app: {build: {context: ., network: none}, command: sleep 1d, init: true, network_mode: none}}' >compose.yaml
+echo 'services: {app: {build: {context: ., network: none}, command: sleep 1d, init: true, network_mode: none,
+  volumes: [/srv/posts:/posts:ro]}}' >compose.yaml
 git add .; git -c user.name=Ana -c user.email=ana@example.com commit -q -m 'Open the blog'`;
 
 /** Prints the limits of that step, and lets it end. BuildKit runs it below a cgroup that it cannot see. */
@@ -89,18 +91,20 @@ test('operation: on a real kernel, under systemd, a site is backed up and surviv
   });
 
   await chapter(
-    'swarmd fetches a followed branch with the git that init has installed, and limits its build',
+    'swarmd fetches a followed branch with the git that init has installed, limits its build, and mounts its share',
     async () => {
       await machine.run(MAKE_REPOSITORY);
       await shop.swarm('image push busybox');
       const setup = await shop.swarm('stack follow blog root@127.0.0.1:/srv/blog --interval 1h');
       await machine.run('cat >>/root/.ssh/authorized_keys', `\n${/^ssh-ed25519 .*/m.exec(setup)?.[0]}\n`);
+      await shop.swarm('stack share blog path:/srv/posts:ro');
       const [result, limits] = await Promise.all([
         shop.swarm('stack follow blog --now'),
         machine.run(READ_BUILD_LIMITS),
       ]);
       assert.match(result, /"Open the blog" by Ana is deployed as revision 1/);
       assert.match(limits, /^1\n\d+\n$/);
+      assert.equal(await shop.swarm('exec blog_app cat /posts/first'), 'hello\n');
       await shop.swarm('stack rm --yes --purge blog');
       await journal.collect();
     },
