@@ -5,8 +5,7 @@ import { Cluster } from '../e2e/scenarios/cluster.js';
 import { getErrorMessage } from '../lib/errors.js';
 import { addManyRoutes, measureChanges } from './routes/changes.js';
 import { measureBacklog, measureDependencyHolds, measureHolds } from './routes/holds.js';
-import { measureLosses } from './routes/losses.js';
-import { addCompressionRoutes, addRuleRoutes, createBackend } from './routes/site.js';
+import { createBackend } from './routes/site.js';
 import { Throughput } from './routes/throughput.js';
 
 /*
@@ -14,18 +13,14 @@ import { Throughput } from './routes/throughput.js';
  *
  * Uses three lab hosts, and certificates of the cluster's own authority. routes/throughput.ts and routes/changes.ts
  * say how they measure. Both run with a few routes, and again with many. Aims are only printed. The machine must be
- * idle. With `--rules`, it measures instead what rules cost, and how long visitors wait for a lost task or proxy.
- * With `--holds`, it measures only held requests, and with `--compression` what that option costs the responses which
- * it does not compress.
+ * idle. With `--holds`, it measures only held requests.
  */
 
 const { values } = parseArgs({
   options: {
     rounds: { type: 'string', default: '5' },
     routes: { type: 'string', default: '1000' },
-    rules: { type: 'boolean' },
     holds: { type: 'boolean' },
-    compression: { type: 'boolean' },
   },
 });
 const rounds = Number(values.rounds);
@@ -38,18 +33,6 @@ try {
     await measureHolds(cluster, rounds);
     await measureDependencyHolds(cluster, rounds);
     await measureBacklog(cluster, rounds);
-  } else if (values.compression) {
-    const throughput = await Throughput.beside(cluster);
-    await addCompressionRoutes(cluster);
-    console.log('Requests a second, with responses that are not compressed');
-    await throughput.measureCompression(rounds);
-  } else if (values.rules) {
-    const throughput = await Throughput.beside(cluster);
-    await addRuleRoutes(cluster);
-    console.log('Requests a second');
-    await throughput.measureRules(rounds);
-    console.log('Losses');
-    await measureLosses(cluster);
   } else {
     const throughput = await Throughput.beside(cluster);
     console.log('With one site');

@@ -8,7 +8,7 @@ import { patiently } from '../../e2e/lab/patience.js';
 import type { Cluster } from '../../e2e/scenarios/cluster.js';
 import { must } from '../../lib/assert.js';
 import { median } from '../network-tables.js';
-import { addRoutes, backendArgs, PORT, SITE } from './site.js';
+import { addRoute, backendArgs, PORT, SITE } from './site.js';
 
 const VISITOR = join(import.meta.dirname, 'visitor.js');
 const ROUTES_OF_A_SERVICE = 50;
@@ -30,7 +30,7 @@ export async function measureChanges(cluster: Cluster, word: string, rounds: num
   const times = { route: [] as number[], task: [] as number[] };
   for (let round = 0; round < rounds; round++) {
     const host = `${word}${round}.internal`;
-    const add = () => addRoutes(cluster, [`${host}:${PORT}`]);
+    const add = () => addRoute(cluster, `${host}:${PORT}`);
     times.route.push(await timed(cluster, host, 'site', add));
     times.task.push(
       await timed(cluster, SITE, 'site.2', () => cluster.swarm('service', 'scale', '--detach', 'site=2')),

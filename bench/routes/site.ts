@@ -6,15 +6,6 @@ import type { Cluster } from '../../e2e/scenarios/cluster.js';
 export const SITE = 'h1';
 export const PORT = 8080;
 
-export const GUARDED = 'guarded.internal';
-export const RETRYING = 'retrying.internal';
-export const UNCOMPRESSED = 'uncompressed.internal';
-export const COMPRESSED = 'compressed.internal';
-/** The hash is bcrypt, as `htpasswd -B` makes it. */
-const USERS = 'alice:$2y$05$abcdefghijklmnopqrstuuZD2BnU8TXlR5uXL404CgxIaYfmDG98m';
-export const LOGIN = `Basic ${Buffer.from('alice:bcrypt pw').toString('base64')}`;
-const RULES = 'allow=192.0.2.0/24,10.0.0.0/8,users=users,rate=1000000/s,strip=true';
-
 const CONFIG = `
 global
   nbthread 1
@@ -40,19 +31,5 @@ export async function createBackend(cluster: Cluster): Promise<void> {
   await cluster.swarm(...backendArgs('site', [SITE]));
 }
 
-/** Open routes lead to the pages of the guarded one on purpose, so that they can be compared. */
-export function addRoutes(cluster: Cluster, routes: readonly string[]): Promise<string> {
-  const flags = routes.flatMap((route) => ['--route-add', route]);
-  return cluster.swarm('service', 'update', '--detach', '--accept', 'route-exposed', ...flags, 'site');
-}
-
-export async function addRuleRoutes(cluster: Cluster): Promise<void> {
-  await cluster.lab.swarm('h1', ['secret', 'create', 'users', '-'], { input: USERS });
-  const routes = [`${GUARDED}:${PORT}/app,${RULES}`, `${RETRYING}:${PORT},retry=true`];
-  await addRoutes(cluster, routes);
-}
-
-export async function addCompressionRoutes(cluster: Cluster): Promise<void> {
-  const routes = [`${COMPRESSED}:${PORT},compress=true`, `${UNCOMPRESSED}:${PORT},compress=false`];
-  await addRoutes(cluster, routes);
-}
+export const addRoute = (cluster: Cluster, route: string): Promise<string> =>
+  cluster.swarm('service', 'update', '--detach', '--route-add', route, 'site');

@@ -13,7 +13,7 @@ import { SystemRandom } from '../../lib/random.js';
 import { createRoot } from '../../manager/access/ca/issue.js';
 import { DEFAULT_PROXY_IMAGE } from '../../model/route/settings.js';
 import { median } from '../network-tables.js';
-import { COMPRESSED, GUARDED, LOGIN, PORT, RETRYING, SITE, UNCOMPRESSED } from './site.js';
+import { PORT, SITE } from './site.js';
 
 const BY_HAND = 8443;
 const SECONDS = 5;
@@ -92,21 +92,6 @@ export class Throughput {
       ['by hand', ['-s', POSTING, ...THEIRS]],
       'limit 30%',
     );
-  }
-
-  /** Compares a route that has all four rules, and one that retries, with a plain one. All lead to the same task. */
-  async measureRules(rounds: number): Promise<void> {
-    const guarded = ['-H', `Host: ${GUARDED}`, '-H', `Authorization: ${LOGIN}`, `https://${SITE}/app/`];
-    await this.#awaitServing(guarded);
-    await this.#compare(rounds, ['with all rules', guarded], ['without', OURS]);
-    await this.#compare(rounds, ['with retry', ['-H', `Host: ${RETRYING}`, ...OURS]], ['without', OURS]);
-  }
-
-  /** The client accepts gzip, so the proxy examines each response, and finds it too small. */
-  async measureCompression(rounds: number): Promise<void> {
-    const toTarget = (host: string): Target => ['-H', `Host: ${host}`, '-H', 'Accept-Encoding: gzip', ...OURS];
-    for (const host of [COMPRESSED, UNCOMPRESSED]) await this.#awaitServing(toTarget(host));
-    await this.#compare(rounds, ['with compress=true', toTarget(COMPRESSED)], ['with false', toTarget(UNCOMPRESSED)]);
   }
 
   async #compare(

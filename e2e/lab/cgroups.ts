@@ -105,17 +105,6 @@ function findHierarchy(controller: 'cpu' | 'memory'): Hierarchy {
   return hierarchy;
 }
 
-/** Moves a process of a host into a cgroup of its own, as systemd does for a unit with this `CPUWeight`. */
-export function setCpuWeight(lab: string, host: string, pid: number, cpuWeight: number): void {
-  const { mount, version } = findHierarchy('cpu');
-  const hostCgroup = join(labCgroup(mount, lab), host);
-  const cgroup = join(hostCgroup, `unit-${pid}`);
-  if (version === 2) enableControllers(hostCgroup);
-  mkdirSync(cgroup);
-  weigh(cgroup, version, cpuWeight / WEIGHTS[2].one);
-  writeFileSync(join(cgroup, PROCS), String(pid));
-}
-
 /** Holds all processes of a host together to this part of one core. Undefined lifts the limit. */
 export function limitProcessor(lab: string, host: string, cores: number | undefined): void {
   const quota = cores === undefined ? undefined : Math.round(cores * QUOTA_PERIOD);

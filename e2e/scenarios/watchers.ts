@@ -1,6 +1,6 @@
 /**
  * Clients on every node that continuously look up a service's names and connect to it. never-stale.e2e.ts checks their
- * observations, and bench/names.ts measures them.
+ * observations.
  */
 import type { ChildProcess } from 'node:child_process';
 import { createInterface } from 'node:readline';

@@ -10,8 +10,6 @@ import { Cluster } from '../cluster.js';
 import { addressIn, differences, hostOf, HTTP } from '../probe.js';
 import { WatchedService } from '../watchers.js';
 
-/* This test checks the order of events. `npm run bench:names` measures their speed. */
-
 test('never stale: a task that does not serve is removed from all names and maps, and never returns', async (t) => {
   const cluster = await Cluster.up(t, 4);
   const chapter = chapters(t);
