@@ -23,7 +23,8 @@ export async function checkHeldRoundTrip(node: BackupNode, volume: string, id: s
   const { backup, warnings } = await node.backUp(repository, toFilesSource(volume), { create: true });
   assert.deepEqual(warnings, []);
   const describe = (name: string): Promise<string> => runInVolume(node, name, DESCRIBE_FILES);
-  assert.equal(await describe(await node.restore(repository, backup)), await describe(volume));
+  const expected = await describe(volume); // a restore discards the volume of the one before
+  assert.equal(await describe(await node.restore(repository, backup)), expected);
   const withoutImage = { ...repository, target: { ...repository.target, image: 'Invalid Name' } };
   assert.deepEqual(await node.list(withoutImage), [backup]);
   await node.call('holder-remove', { id });

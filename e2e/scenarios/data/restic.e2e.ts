@@ -484,8 +484,9 @@ test('restic on a node', async (t) => {
     const remapped = await node.restore(repository, backup);
     assert.equal(await inVolume(remapped, DESCRIBE_FILES), odd);
     assert.equal(await node.shell('stat -c %u /var/lib/docker/*/volumes/"$1"/_data', remapped), '200999');
-    await checkHeldRoundTrip(node, remapped, 'remapped');
     const again = await node.backUp(repository, files(remapped));
-    assert.equal(await inVolume(await node.restore(repository, again.backup), DESCRIBE_FILES), odd);
+    const restored = await node.restore(repository, again.backup);
+    assert.equal(await inVolume(restored, DESCRIBE_FILES), odd);
+    await checkHeldRoundTrip(node, restored, 'remapped');
   });
 });
