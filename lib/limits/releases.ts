@@ -18,6 +18,8 @@ export const releaseLimits = {
    * one that records changes made outside of deploys, and that of the new deploy.
    */
   stack_revision_bytes_max: 450_000,
+  /** Steps of a deploy in one transaction. Each compares the whole stack, while the leader sends no heartbeat. */
+  deploy_steps_max: 50,
   /** How long a rollback, or a deploy that would be rolled back, may go without progress. As in Nomad. */
   deploy_progress_ms: 600_000,
   /**

@@ -134,11 +134,11 @@ export class StackComparison {
   }
 
   #listPredecessors({ spec, writable }: ServiceMounts): string[] {
-    const storedPeers = this.listPeers(spec).filter(({ name }) => this.view.services.byName(name));
+    const listStoredPeers = () => this.listPeers(spec).filter(({ name }) => this.view.services.byName(name));
     const isContinued = (use: DataUse): boolean =>
       use.service === spec.name ||
       (writable.some((mount) => isSameLocation(mount, use)) &&
-        (!this.wasRemoved(use) || this.isUnused(use, storedPeers)));
+        (!this.wasRemoved(use) || this.isUnused(use, listStoredPeers())));
     return [...new Set(this.#leaving.filter(isContinued).map(({ owner }) => owner))];
   }
 

@@ -64,7 +64,7 @@ export function planNextSteps(
    * stored variables if this is a rollback.
    */
   const groups: StoreChange[][] = [];
-  for (const step of pendingSteps.slice(0, limits.transaction_changes_max)) {
+  for (const step of pendingSteps.slice(0, limits.deploy_steps_max)) {
     if (groups.length > 0 && step.port_givers.length + step.dependents.length > 0) break;
     const changes = withServiceContext(step.service, () => applyStep({ ...context, view: draft }, revision, step));
     for (const { action, kind, object } of changes) {
