@@ -131,7 +131,10 @@ export class SimulatedNode {
         this.servedBy = undefined;
         this.#outbox.handleSessionEnded();
       },
-      onNetworkCheck: nothing,
+      onNetworkCheck: ({ check_id, ports }, sequence, reply) => {
+        // No program listens on a simulated host. It has no kernel, so other checks get no answer.
+        if (ports.length > 0) reply({ network_report: { check_id, sequence } });
+      },
       ...{ onTunnelRequest: nothing, onCopied: nothing, onWithdrawalAck: nothing },
     };
   }
