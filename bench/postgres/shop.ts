@@ -27,7 +27,7 @@ function stackOf(version: PostgresVersion): object {
   const tools = { image, init: true, command: ['sleep', '1d'], environment, stop_signal: 'SIGKILL' };
   return {
     services: { ours: database('ours'), plain: database('plain'), tools: { ...tools, deploy: { mode: 'global' } } },
-    volumes: { ours: { 'x-backup': { to: 'vault', method: 'postgres' } }, plain: {} },
+    volumes: { ours: { 'x-backup': { to: 'vault', method: 'postgres' } }, plain: { 'x-backup': false } },
   };
 }
 
@@ -101,8 +101,8 @@ export class Shop {
   async untilStored(): Promise<void> {
     const now = Date.now();
     const isStored = async (): Promise<boolean> => {
-      const line = await this.swarm('volume', 'backups', '--format', '{{.RestorableUntil}} {{.State}}');
-      const [time = '', state] = line.trim().split(' ');
+      const lines = await this.swarm('volume', 'backups', '--format', '{{.RestorableUntil}} {{.State}}');
+      const [, time = '', state] = /^(\d\S+) (\S+)$/m.exec(lines) ?? [];
       return Date.parse(time) >= now && state === 'ok';
     };
     await until('the target has the log', isStored, { everyMs: 1500 });
