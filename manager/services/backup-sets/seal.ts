@@ -18,20 +18,21 @@ const SCRYPT_COST = { N: 2 ** 15, r: 8, p: 1, maxmem: 2 ** 26 };
 const DERIVED_KEYS_MAX = 64;
 const manifestCodec = getCodec<SetManifest, SetManifest>('SetManifest');
 
-/** A derivation takes as long as a small backup. So a process has one salt for each recovery key, and keeps its keys. */
+/** scrypt is slow on purpose. So a process uses one salt for each recovery key, and remembers the keys it derives. */
 const saltSeed = randomBytes(SALT_BYTES);
 const derivedKeys = new Map<string, Buffer>();
 
 const chooseSalt = (recoveryKey: string): Buffer =>
   createHmac('sha256', saltSeed).update(recoveryKey).digest().subarray(0, SALT_BYTES);
 
+const runScrypt = (recoveryKey: string, salt: Buffer): Promise<Buffer> =>
+  new Promise((resolve, reject) =>
+    scrypt(recoveryKey, salt, SEAL_KEY_BYTES, SCRYPT_COST, (error, key) => (error ? reject(error) : resolve(key))),
+  );
+
 async function deriveKey(recoveryKey: string, salt: Buffer): Promise<Buffer> {
   const id = `${salt.toString('hex')} ${recoveryKey}`;
-  const key = await new Promise<Buffer>((resolve, reject) => {
-    const known = derivedKeys.get(id);
-    if (known) resolve(known);
-    else scrypt(recoveryKey, salt, SEAL_KEY_BYTES, SCRYPT_COST, (error, key) => (error ? reject(error) : resolve(key)));
-  });
+  const key = await (derivedKeys.get(id) ?? runScrypt(recoveryKey, salt));
   if (derivedKeys.size >= DERIVED_KEYS_MAX) derivedKeys.clear();
   derivedKeys.set(id, key);
   return key;
