@@ -16,7 +16,7 @@ export const BUILD = formatBuildVersion(typeof COMMIT === 'string' ? COMMIT : ''
  * The feature level of this version: a number that rises with each minor version. Nodes and clients report theirs, so
  * that a cluster uses an option only when all its managers know it.
  */
-export const FEATURE_LEVEL = 24;
+export const FEATURE_LEVEL = 25;
 
 /** The oldest version that works together with this one. */
 export const LAST_RELEASE = { version: '0.24.0', level: 23 } as const;

@@ -154,6 +154,7 @@ const NEVER_SHOWN = new Set([
   'default_hostname',
   'restored_hostnames',
   'shared_volumes',
+  'docker_semantics',
   'awaits_port',
   'reports_listener',
   'listener',

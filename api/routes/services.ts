@@ -35,11 +35,14 @@ export const createService: RouteHandler = async (exchange) => {
   const spec = withRegistryAuth(exchange, parseServiceSpec(await readBody(exchange)));
   const [cluster, call] = [exchange.cluster(), exchange.call];
   const listNewPauses = watchStackForPause(exchange, spec.labels?.[STACK_LABEL]);
+  const fields = { docker_semantics: true };
   const {
     id: ID,
     spec: stored,
     stopped,
-  } = await (spec.name ? cluster.createService({ spec }, call) : createWithDefaultName({ cluster, call }, spec));
+  } = await (spec.name
+    ? cluster.createService({ ...fields, spec }, call)
+    : createWithDefaultName({ cluster, call }, spec, fields));
   const Warnings = [
     ...listStopWarnings(stored, stopped),
     ...(await listSpecWarnings(exchange, stored, null)),

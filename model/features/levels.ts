@@ -34,3 +34,6 @@ export const DEFAULT_BACKUPS_LEVEL = 24;
 export const FOLDER_BACKUPS_LEVEL = 24;
 /** From this level on, a node runs confined tasks with what is shared with their stack, and guards shared folders. */
 export const SHARES_LEVEL = 24;
+
+/** From this level on, a service records that Docker's client has created it, or that `migrate` has taken it over. */
+export const DOCKER_SEMANTICS_LEVEL = 25;

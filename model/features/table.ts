@@ -18,6 +18,7 @@ export interface Feature {
 }
 
 export const FEATURES: readonly Feature[] = [
+  { name: "volumes with Docker's semantics", level: 25, indicators: ['Service.docker_semantics'] },
   {
     name: 'anonymous volumes that a slot keeps',
     level: 24,

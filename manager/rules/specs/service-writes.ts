@@ -6,6 +6,7 @@
  */
 import { SwarmError, swarmError } from '../../../lib/errors.js';
 import { isServiceHeldAtGate } from '../../../model/app-upgrade/state.js';
+import { DOCKER_SEMANTICS_LEVEL } from '../../../model/features/levels.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { isQuestionCode } from '../../../model/questions/question.js';
 import { isSameVersion, buildRollbackSpec } from '../../../model/revision/version.js';
@@ -19,6 +20,7 @@ import type { Service, ServiceSpec } from '../../../proto/types.js';
 import type { StoreChange, StoreMoment } from '../../store/types.js';
 import { findAwaitedData } from '../datasets/admit.js';
 import type { DataOrigin } from '../datasets/changes.js';
+import { getClusterLevel } from '../objects/levels.js';
 import { CLEARED_VERSION_HISTORY } from '../objects/versions.js';
 import { checkAgainstStored, withStoredIds } from '../validate/against-stored.js';
 import { withNormalizedHostIps } from '../validate/endpoint.js';
@@ -54,11 +56,17 @@ export function toValidatedSpec(input: ServiceSpecInput | null | undefined): Ser
   return spec;
 }
 
+interface CreationOptions extends RestoreOptions {
+  isStopped?: boolean;
+  restoredHostnames?: Service['restored_hostnames'];
+  hasDockerSemantics?: boolean;
+}
+
 export function buildServiceCreation(
   moment: StoreMoment,
   id: string,
   spec: ServiceSpec,
-  options: RestoreOptions & { isStopped?: boolean; restoredHostnames?: Service['restored_hostnames'] },
+  options: CreationOptions,
 ): StoreChange[] {
   const { view } = moment;
   checkCapabilityNames(spec.task_template.container_spec);
@@ -71,6 +79,7 @@ export function buildServiceCreation(
     spec: withStoredIds(view, spec),
     run_skipped: options.skipsRun ?? false,
     restored_hostnames: options.restoredHostnames ?? {},
+    docker_semantics: options.hasDockerSemantics === true && getClusterLevel(view) >= DOCKER_SEMANTICS_LEVEL,
   };
   // The name is checked last, as in Docker. Some web interfaces try to create a service that they could not update, and
   // show the reason of this second error.

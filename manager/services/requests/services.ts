@@ -75,7 +75,11 @@ export class ServiceApi {
       checkClusterForStandby(view, spec);
       return withRoutesChecked(
         snapshot,
-        buildServiceCreation(snapshot, id, spec, { author, ...readDataConsent(consent, spec) }),
+        buildServiceCreation(snapshot, id, spec, {
+          author,
+          ...readDataConsent(consent, spec),
+          hasDockerSemantics: request.docker_semantics ?? false,
+        }),
       );
     });
     return this.get(id);

@@ -49,6 +49,7 @@ export interface ServiceInput {
   'former_services'?: (_swarm_v1_FormerServiceInput)[];
   'restored_hostnames'?: ({[key: string]: string});
   'shared_volumes'?: (string)[];
+  'docker_semantics'?: (boolean);
   'app_upgrade'?: (_swarm_v1_AppUpgradeInput | null);
   'former_app_upgrade'?: (_swarm_v1_AppUpgradeInput | null);
 }
@@ -84,6 +85,7 @@ export interface Service {
   'former_services': (_swarm_v1_FormerService)[];
   'restored_hostnames': ({[key: string]: string});
   'shared_volumes': (string)[];
+  'docker_semantics': (boolean);
   'app_upgrade': (_swarm_v1_AppUpgrade | null);
   'former_app_upgrade': (_swarm_v1_AppUpgrade | null);
 }
