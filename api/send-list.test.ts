@@ -15,7 +15,7 @@ const labels = { large: 'x'.repeat(300_000) };
 const config = makeConfig({ id: 'c', spec: { labels, data: Buffer.from('data') } });
 
 /** A cluster whose lists have COUNT large objects each. It counts those that the API has looked at. */
-async function largeCluster(t: TestContext, networks = COUNT) {
+async function largeCluster(t: TestContext, lookedUp = COUNT) {
   const used = new Set<object>();
   const many = <Item extends object>(item: Item): Item[] =>
     Array.from({ length: COUNT }, () => {
@@ -31,8 +31,8 @@ async function largeCluster(t: TestContext, networks = COUNT) {
     getConfig: () => Promise.resolve(many(config)[0]!),
     listConfigs: () => Promise.resolve({ configs: many(config) }),
     listSecrets: () => Promise.resolve({ secrets: many(makeSecret({ spec: { labels } })) }),
-    listNodes: () => Promise.resolve({ nodes: many(makeNode({ spec: { labels } })) }),
-    listNetworks: () => Promise.resolve({ networks: many(makeNetwork({ spec: { labels } })).slice(0, networks) }),
+    listNodes: () => Promise.resolve({ nodes: many(makeNode({ spec: { labels } })).slice(0, lookedUp) }),
+    listNetworks: () => Promise.resolve({ networks: many(makeNetwork({ spec: { labels } })).slice(0, lookedUp) }),
     listServices: () => Promise.resolve({ services: many({ service, ...counts }) }),
     listTasks: () => Promise.resolve({ tasks: many(makeTask({ spec: { container_spec: { labels } } })) }),
   };
@@ -52,7 +52,7 @@ async function unread(t: TestContext, socket: string, paths: string[]): Promise<
 
 for (const path of ['/configs', '/secrets', '/services', '/tasks', '/nodes', '/networks'])
   test(`GET ${path}: an unread list is not converted, and a client that reads gets all of it`, async (t) => {
-    const { socket, used } = await largeCluster(t, path === '/tasks' ? 0 : COUNT); // tasks look up their networks
+    const { socket, used } = await largeCluster(t, path === '/tasks' ? 0 : COUNT); // tasks look up networks and nodes
     await unread(t, socket, [path]);
     assert.ok(used.size < COUNT / 4, `${used.size} objects are converted`);
     assert.equal((JSON.parse((await ask(socket, `GET ${path}`)).text) as object[]).length, COUNT);

@@ -1,7 +1,8 @@
 /** Converts tasks to the JSON of the Docker API. */
 import { toDockerJson } from './docker-json.js';
-import type { Network, Task, TaskSpec } from '../../proto/types.js';
+import type { Network, Task, TaskSpec, TaskState } from '../../proto/types.js';
 import { getApparentState } from '../task/readiness.js';
+import { isStrandedWhileRunning } from '../task/stranded.js';
 
 /** Clients look for a container in a rejected task, even though the task never had one. */
 const NO_CONTAINER = { ContainerID: '', PID: 0, ExitCode: 0 };
@@ -9,8 +10,14 @@ const NO_CONTAINER = { ContainerID: '', PID: 0, ExitCode: 0 };
 /**
  * Returns a function that converts tasks to Docker's form. It converts each network and each template only once: they
  * make up most of a task's size, and many tasks share them.
+ *
+ * A stranded task is shown as `pending`, like Docker's replacement of a task that no other node can run. Proxies such
+ * as Traefik send requests to every task that is `running`. `fallbackTasks` are the ids of those that should get them.
  */
-export function createTaskConverter(networks: readonly Network[]): (task: Task) => object {
+export function createTaskConverter(
+  networks: readonly Network[],
+  fallbackTasks: ReadonlySet<string> = new Set(),
+): (task: Task) => object {
   const byId = new Map(networks.map((network) => [network.id, network]));
   const convertNetwork = memoize((network: Network) => toDockerJson(toAttachedNetwork(network)));
   const convertTemplate = memoize(toTemplateJson);
@@ -18,7 +25,10 @@ export function createTaskConverter(networks: readonly Network[]): (task: Task) 
     const network = byId.get(id);
     return { Network: network ? convertNetwork(network) : { ID: id }, ...toDockerJson({ addresses, aliases }) };
   };
-  return (task) => toTaskJson(task, convertTemplate(task.spec), task.networks.map(convertAttachment));
+  const getShownState = (task: Task): TaskState =>
+    isStrandedWhileRunning(task) && !fallbackTasks.has(task.id) ? 'pending' : getApparentState(task);
+  return (task) =>
+    toTaskJson(task, getShownState(task), convertTemplate(task.spec), task.networks.map(convertAttachment));
 }
 
 /**
@@ -30,9 +40,8 @@ function memoize<Key extends object>(compute: (key: Key) => object): (key: Key) 
   return (key) => cache.getOrInsertComputed(key, () => compute(key));
 }
 
-function toTaskJson(task: Task, Spec: object, attachments: readonly object[]): object {
+function toTaskJson(task: Task, state: TaskState, Spec: object, attachments: readonly object[]): object {
   const { id, version, created_at, updated_at, service_id, node_id, status, desired_state, job_iteration } = task;
-  const state = getApparentState(task);
   const { timestamp, message, err, container_status, port_status: ports } = status;
   // Docker counts the slots of a job from 0. The docker command waits forever for a job whose slots begin at 1.
   const slot = job_iteration && task.slot > 0 ? task.slot - 1 : task.slot;
