@@ -71,7 +71,7 @@ export function findLeftData(comparison: StackComparison, change: ServiceChange)
     return replacement ?? findCoveredFolder(comparison.view, change, mount) ?? [];
   });
   const isExplained = (use: DataUse): boolean => atMounts.some(({ left }) => isSameLocation(left, use));
-  const others = [...listUnmounted(comparison, change), ...listRetargeted(comparison.view, change)].filter(
+  const others = [...listUnmounted(comparison, change), ...listRetargeted(comparison, change)].filter(
     ({ left }, index, all) =>
       !isExplained(left) && all.findIndex((other) => isSameLocation(other.left, left)) === index,
   );
@@ -294,7 +294,8 @@ function listServerTargets(spec: ServiceSpec): string[] | undefined {
  * Finds the written directories that a program gets at another target, if it is not known where it keeps its data. With
  * the same image and settings, it still uses the former target. Otherwise it may have been told of the new one.
  */
-function listRetargeted(view: DataView, { mounts, before, uses }: ServiceChange): LeftData[] {
+function listRetargeted(comparison: StackComparison, { mounts, before, uses }: ServiceChange): LeftData[] {
+  const { view } = comparison;
   const { spec } = mounts;
   return before.flatMap((left): LeftData | [] => {
     const mount = mounts.writable.find((each) => isSameLocation(each, left));
@@ -304,7 +305,7 @@ function listRetargeted(view: DataView, { mounts, before, uses }: ServiceChange)
     if (isReturn || mounts.isMarkedAsCache(mount) || !mounts.mayHoldData(left) || !hasChanged(left)) return [];
     // A node cannot tell which of the services that share a directory has changed a file.
     const isOnlyWriter = listDirectoryUses(view, left).every(
-      (use) => !hasChanged(use) || use.owner === left.owner || !view.services.byName(use.owner),
+      (use) => !hasChanged(use) || use.owner === left.owner || comparison.wasRemoved(use),
     );
     const former = findLastSpec(view, left);
     return isOnlyWriter && former && haveSameSettings(former, spec)

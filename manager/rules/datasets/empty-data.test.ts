@@ -338,6 +338,14 @@ test('empty data: another target asks if nothing tells the program of it, and th
   assert.equal(listProblems(shop, [service('web', ['files:/data'])]), '');
 });
 
+test('empty data: another target asks nothing of a helper whose writer returns with the same change', async () => {
+  const shop = await startShop(service('web', ['files:/data']), service('worker', ['files:/data']));
+  await shop.cluster.remove('web');
+  const [web, worker] = [service('web', ['files:/srv'], { env: ['DATA=/srv'] }), service('worker', ['files:/srv'])];
+  assert.doesNotMatch(listProblems(shop, [web, worker]), /^empty_data/m);
+  assert.match(listProblems(shop, [worker]), /^empty_data worker: it would run without its data at \/data, /);
+});
+
 test('empty data: a new service asks once for the data of one that an earlier deploy has removed', async () => {
   const [db, web] = [service('db', ['old:/data']), service('web', [])];
   const shop = await startShop(db, web);
