@@ -15,6 +15,8 @@ export interface ImageBehaviour {
   /** Becomes healthy after this time, if the container or the image has a health check. */
   healthyAfter?: Millis;
   hasHealthcheck?: boolean;
+  /** The paths of its VOLUME instructions. Only the simulator's engine has volumes. */
+  volumes?: readonly string[];
 }
 
 export interface FakeContainer extends ContainerDetails {

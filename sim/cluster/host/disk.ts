@@ -18,14 +18,17 @@ export interface Content {
   logBytes?: number | undefined;
   /** The version of the app that has converted it. Default: 1. */
   schema?: number | undefined;
+  /** The version of the image that has filled the whole volume with its files. Those are no writes. */
+  code?: number | undefined;
   /** The folder of the volume that has all this. Default: its top. */
   folder?: string | undefined;
   /** The data in its other folders, by their names. */
   otherFolders?: Readonly<Record<string, Content>> | undefined;
 }
 
-export function contentOf({ writes, modified, database, logBytes, schema, folder, otherFolders }: Content): Content {
-  return { writes, modified, database, logBytes, schema, folder, otherFolders };
+export function contentOf(content: Content): Content {
+  const { writes, modified, database, logBytes, schema, code, folder, otherFolders } = content;
+  return { writes, modified, database, logBytes, schema, code, folder, otherFolders };
 }
 export const measureLogs = ({ logBytes = 0, otherFolders = {} }: Content): number =>
   Object.values(otherFolders).reduce((sum, each) => sum + measureLogs(each), logBytes);
@@ -38,7 +41,8 @@ export function selectFolder(content: Content, folder: string): void {
   if (folder === present) return;
   const { [folder]: selected = { writes: 0n, modified: 0 }, ...others } = content.otherFolders ?? {};
   const otherFolders = { ...others, [present]: { ...contentOf(content), otherFolders: undefined } };
-  Object.assign(content, contentOf({ ...selected, modified: content.modified, folder, otherFolders }));
+  const { modified, code } = content;
+  Object.assign(content, contentOf({ ...selected, modified, code, folder, otherFolders }));
 }
 
 export interface Copy extends Content {

@@ -12,6 +12,8 @@ import type { Disk } from './disk.js';
 import { EventLoop } from './event-loop.js';
 import { TASK_FILES } from './storage.js';
 
+type EngineMount = NonNullable<NonNullable<ContainerConfig['HostConfig']>['Mounts']>[number];
+
 interface Options {
   clock: Clock;
   disk: Disk;
@@ -137,7 +139,10 @@ export class DiskEngine extends FakeEngine {
 
   #nameAnonymousVolumes(config: ContainerConfig): [ContainerConfig, AnonymousMount[]] {
     const anonymous: AnonymousMount[] = [];
-    const Mounts = (config.HostConfig?.Mounts ?? []).map((mount) => {
+    const implied = (this.images.get(config.Image)?.volumes ?? [])
+      .filter((path) => !listMounts(config).some(({ target }) => target === path))
+      .map((Target): EngineMount => ({ Type: 'volume', Source: '', Target }));
+    const Mounts = [...(config.HostConfig?.Mounts ?? []), ...implied].map((mount) => {
       if (mount.Type !== 'volume' || mount.Source) return mount;
       const name = hash('sha256', `${this.facts.hostname} ${++this.#options.disk.anonymousCount}`);
       anonymous.push({ name, target: mount.Target });
