@@ -1,5 +1,5 @@
 /** The same as in package.json. A test compares them. */
-export const VERSION = '0.25.0';
+export const VERSION = '0.26.0';
 
 /** In the bundle, this is the commit that it was built from: see scripts/bundle.ts. */
 declare const COMMIT: string | undefined;
@@ -19,7 +19,7 @@ export const BUILD = formatBuildVersion(typeof COMMIT === 'string' ? COMMIT : ''
 export const FEATURE_LEVEL = 25;
 
 /** The oldest version that works together with this one. */
-export const LAST_RELEASE = { version: '0.24.0', level: 23 } as const;
+export const LAST_RELEASE = { version: '0.25.0', level: 24 } as const;
 
 /** Whether a version, such as the `BUILD` of another program, is older than the last release. */
 export function isBuildTooOld(build: string): boolean {

@@ -38,7 +38,7 @@ const MIGRATED = [
   ],
   ...['datasets.new', 'services.data_switch', 'services.gives_up_no_data'],
   ...['backup_targets.password_known_to', 'volumes.new', 'volumes.purposes'],
-  ...['volumes.policy.backup', 'volumes.stacks'], // default backups
+  ...['volumes.policy.backup', 'volumes.stacks', 'stack_backups.new'], // default backups
   'stack_follows.spec.interval', // the former default becomes adaptive
 ];
 /** What a new leader notes about itself, and while no node answers. */

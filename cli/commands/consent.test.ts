@@ -63,7 +63,7 @@ test('a terminal is asked, also about the port of sshd, and "no" changes nothing
   assert.deepEqual([(await run(create, answer('y'))).code, world.store.view.services.size], [0, 1]);
 });
 
-test('the managers refuse a client that asks for no preview, and tell an older one to upgrade', async (t) => {
+test('the managers refuse a client that asks for no preview', async (t) => {
   const { world, api, deploy } = await startSwarm(t);
   await deploy(createFile({ web: 7000 }));
   const { spec, id, version } = world.named('shop_web');
@@ -74,7 +74,6 @@ test('the managers refuse a client that asks for no preview, and tell an older o
   const follows = world.revisions.at(-1)!.request_id;
   await assert.rejects(api.updateService(update, call), { code: 'PORT_TAKEOVER' });
   await assert.rejects(api.deployStack(world.request([changed], { follows }), call), { code: 'PORT_TAKEOVER' });
-  await assert.rejects(api.updateService(update, { ...call, featureLevel: 23 }), { code: 'CALLER_TOO_OLD' });
   assert.equal(world.named('shop_web').spec.endpoint_spec?.ports[0]?.published_port, 7000);
 });
 

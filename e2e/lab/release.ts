@@ -12,7 +12,7 @@ export interface PastRelease {
 }
 
 /** The release before the version of this checkout. CI upgrades a cluster from it. */
-export const PREVIOUS_RELEASE: PastRelease = { commit: '1450aa6c6', version: '0.24.0' };
+export const PREVIOUS_RELEASE: PastRelease = { commit: 'dbe317dc9', version: '0.25.0' };
 
 /**
  * Returns the folder with the packed programs of a commit. It is built with the packages of its own lock file, since

@@ -109,29 +109,4 @@ export const questionErrors = {
     '{changes}. To go on with the rarer backups, run swarm with --accept rarer-backups',
     'Go on with the rarer backups?',
   ),
-  // Those of `swarm upgrade` (cli/hosts/upgrade/questions.ts).
-  LOST_PATH: defineQuestion(
-    '{changes}. To upgrade anyway, run swarm with --accept lost-path',
-    'Upgrade, although nodes may lose their path?',
-  ),
-  BRIDGE_FILTER: defineQuestion(
-    '{changes}. To upgrade anyway, run swarm with --accept bridge-filter',
-    'Upgrade, although that node gets no such tasks?',
-  ),
-  SECOND_SERVER: defineQuestion(
-    '{changes}. To upgrade anyway, run swarm with --accept second-server',
-    'Upgrade, although the next server waits?',
-  ),
-  DATA_WAIT: defineQuestion(
-    '{changes}. To upgrade anyway, run swarm with --accept data-wait',
-    'Upgrade, although tasks wait for their data?',
-  ),
-  SSH_PORT: defineQuestion(
-    '{changes}. To upgrade anyway, run swarm with --accept ssh-port',
-    'Upgrade, although the service loses that port?',
-  ),
-  UNLISTED_CERTIFICATES: defineQuestion(
-    '{changes}. To upgrade anyway, run swarm with --accept unlisted-certificates',
-    'Upgrade, although such clients lose their access?',
-  ),
 };

@@ -28,7 +28,7 @@ import { GrantApi } from '../access/roles/grants.js';
 import { runGuardedCall } from '../access/roles/guard.js';
 import { GrantAuthenticator } from '../access/roles/stored-grants.js';
 import type { CallNode } from '../access/tunnels/node-calls.js';
-import { adaptErrorToCaller, createRequestCheck } from '../cluster/features/guards.js';
+import { createRequestCheck } from '../cluster/features/guards.js';
 import type { GroupMember } from '../cluster/members/group.js';
 import { NodeApi } from '../cluster/members/node-requests.js';
 import { restoreNodes } from '../data/backups/node-restore.js';
@@ -152,11 +152,7 @@ function createMethod(options: ClusterApiOptions, { name, method }: ControlCallI
   return async (request, call) => {
     await syncAndAuthorize(options, call, isAllowedForReaders(name) ? 'readers' : 'managers');
     createRequestCheck(options.features ?? knownFeatures, name)(options.store.view, request, call);
-    try {
-      return (await handle(request, call)) ?? {};
-    } catch (error) {
-      throw adaptErrorToCaller(error, call);
-    }
+    return (await handle(request, call)) ?? {};
   };
 }
 

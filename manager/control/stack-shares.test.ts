@@ -2,11 +2,10 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { must } from '../../lib/assert.js';
 import { getErrorMessage } from '../../lib/errors.js';
-import { LAST_RELEASE } from '../../lib/version.js';
 import { makeStackFollow } from '../../proto/follow-objects.js';
 import type { ContainerSpecInput } from '../../proto/gen/swarm/v1/ContainerSpec.js';
 import type { MountInput } from '../../proto/gen/swarm/v1/Mount.js';
-import { makeBackupTarget, makeNode, makeTask } from '../../proto/objects.js';
+import { makeBackupTarget, makeTask } from '../../proto/objects.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import { callAs, serviceOf, twoStacks } from '../testing/roles.js';
 
@@ -154,19 +153,12 @@ test("shares: they open an administrator's stack to the role, but not the tasks 
   await asAdmin('createService', { spec });
   const create = () => ask(CI, 'createSecret', { spec: { name: 'shop_token', data: Buffer.from('x') } });
   await assert.rejects(create(), { message: /its service shop_app mounts .*"swarm stack share shop path:\/srv\/app"/ });
-  const old = makeNode({ id: 'old', description: { hostname: 'attic', feature_level: LAST_RELEASE.level } });
   const service_id = must(store.view.services.byName('shop_app'), 'a service').id;
   const task = { service_id, service_name: spec.name, service_labels: spec.labels, spec: spec.task_template };
   await store.update(() => [
-    { action: 'create', kind: 'node', object: old },
-    { action: 'create', kind: 'task', object: makeTask({ ...task, id: 'free', node_id: 'old' }) },
+    { action: 'create', kind: 'task', object: makeTask({ ...task, id: 'free' }) },
     { action: 'create', kind: 'task', object: makeTask({ ...task, id: 'confined', confinement: { holder: 'ci' } }) },
   ]);
-  await assert.rejects(share(['path:/srv/app']), {
-    code: 'SHARE_REFUSED',
-    message: /node attic, whose swarmd is too old/,
-  });
-  await store.update((view) => [{ action: 'remove', kind: 'node', object: must(view.nodes.get('old'), 'a node') }]);
   await share(['path:/srv/app']);
   await create();
   api.holders.checkTask(HOLDER, 'confined');

@@ -15,18 +15,14 @@ import {
 } from '../../model/access/shares.js';
 import { arePathsNested } from '../../model/directories/directory.js';
 import { findHostFolder } from '../../model/directories/storage.js';
-import { SHARES_LEVEL } from '../../model/features/levels.js';
 import { isRightsRefusal } from '../../model/follow/verdict.js';
-import { isWithin, listHostBinds } from '../../model/host-paths/binds.js';
+import { isWithin } from '../../model/host-paths/binds.js';
 import { cleanPath } from '../../model/host-paths/entries.js';
-import { getNodeName } from '../../model/node/name.js';
 import { checkAnswered, decodeConsent } from '../../model/questions/consent.js';
 import { createQuestion, type Question } from '../../model/questions/question.js';
 import { validateStackName } from '../../model/stack/name.js';
-import { isTerminal } from '../../model/task/state.js';
 import type { ShareWithStackRequest } from '../../proto/gen/swarm/v1/ShareWithStackRequest.js';
 import type { Cluster, ServiceSpec, StackFollow } from '../../proto/types.js';
-import { getNodeLevel } from '../rules/objects/levels.js';
 import { redactStackFollow } from '../rules/objects/redact.js';
 import { planFollowUpdate, withRetry } from '../services/follows/record.js';
 import type { Store, StoreChange, StoreView } from '../store/types.js';
@@ -46,7 +42,7 @@ export async function shareWithStack(
     const object = withStackShares(cluster, stack, computeShares(stack, before, added, removed));
     checkLimits(object, stack);
     const gained = added.filter((share) => !coversShare(before, share));
-    for (const share of gained) checkShareable(view, stack, share);
+    for (const share of gained) checkShareable(stack, share);
     checkUnused(view, object, stack);
     checkAnswered(
       gained.flatMap((share) => listQuestions(view, stack, share)),
@@ -79,24 +75,11 @@ function checkLimits(cluster: Cluster, stack: string): void {
     throw swarmError('LIMIT_REACHED', { what: 'the number of shares of all stacks', limit: limits.shares_max });
 }
 
-/** A node of 0.24.0 runs no confined task with a share, but it would follow links for the tasks of administrators. */
-function checkShareable(view: StoreView, stack: string, share: string): void {
+function checkShareable(stack: string, share: string): void {
   const refusal = findShareRefusal(share);
-  if (refusal !== undefined) {
-    const why = `${refusal}. Let an administrator deploy the service that needs it, in a stack of its own`;
-    throw swarmError('SHARE_REFUSED', { stack, share, why });
-  }
-  const shared = parsePathShare(share);
-  for (const node of shared?.isWritable ? view.nodes.values() : []) {
-    const tasks = getNodeLevel(node) < SHARES_LEVEL ? [...view.tasks.byNode(node.id)] : [];
-    const user = tasks.find(
-      (task) =>
-        !isTerminal(task.status.state) && listHostBinds(task).some(({ path }) => isWithin(path, shared?.path ?? '')),
-    );
-    if (!user) continue;
-    const why = `${user.service_name} uses it on the node ${getNodeName(node)}, whose swarmd is too old to guard against links. Run "swarm upgrade" first`;
-    throw swarmError('SHARE_REFUSED', { stack, share, why });
-  }
+  if (refusal === undefined) return;
+  const why = `${refusal}. Let an administrator deploy the service that needs it, in a stack of its own`;
+  throw swarmError('SHARE_REFUSED', { stack, share, why });
 }
 
 /**

@@ -6,7 +6,6 @@
  */
 import { shellQuote } from '../../lib/shell-quote.js';
 import { makeVolumePolicy } from '../../proto/blank.js';
-import { makeServiceSpec } from '../../proto/objects.js';
 import type {
   ContainerSpec,
   Mount,
@@ -210,14 +209,6 @@ export const listServiceViolations = (spec: ServiceSpec, shares: readonly string
     if (typeof finding === 'string') return { text: finding };
     return isResourceUse(finding) || coversShare(shares, finding.share) ? [] : finding;
   });
-
-/** Whether a node of 0.24.0 would reject a confined task with this template, although the role may have it. */
-export const needsSharingNode = (task_template: TaskSpec): boolean =>
-  task_template.container_spec.mounts.some(({ type }) => type === 'bind') ||
-  task_template.container_spec.capability_add.length > 0 ||
-  listConfinementFindings(makeServiceSpec({ task_template })).some(
-    (each) => typeof each === 'object' && 'share' in each,
-  );
 
 /** For a mount that specifies no driver or options, but whose volume already exists with them on a node. */
 export const describeDriverVolume = (subject: string, volume: string, node: string): MissingRight => ({

@@ -12,8 +12,6 @@ export const DEFAULT_BRANCH = 'main';
 const NANOS_PER_MILLI = 1e6;
 /** How the command spells the interval 0, with which polls adapt to activity. */
 export const ADAPTIVE_INTERVAL = 'auto';
-/** What 0.24.0 stores for a stack without `--interval`. Its leader would take 0 for polls without a pause. */
-export const FORMER_DEFAULT_INTERVAL = 60_000 * NANOS_PER_MILLI;
 
 export const formatPollInterval = ({ interval }: FollowSpec): string =>
   interval === 0 ? ADAPTIVE_INTERVAL : formatDuration(interval);

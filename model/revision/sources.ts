@@ -7,7 +7,6 @@ import { limits } from '../../lib/limits.js';
 import type { DeployFindings } from '../../proto/gen/swarm/v1/DeployFindings.js';
 import type { DeploySources } from '../../proto/gen/swarm/v1/DeploySources.js';
 import type { StackRevision } from '../../proto/types.js';
-import { QUESTIONS_LEVEL } from '../features/levels.js';
 
 /**
  * Returns the sources of `revision`. A rollback inherits them from the revision that it returns to, whose number is in
@@ -37,20 +36,10 @@ export const NO_FINDINGS: DeployFindings = {
   build_variables: [],
 };
 
-/** Leaves out the findings, and what the managers of a cluster with this feature level cannot store. */
-export function toStorableSources(sources: DeploySources | null, level: number): DeploySources | null {
+/** Leaves out the findings, and what exceeds the limit. */
+export function toStorableSources(sources: DeploySources | null): DeploySources | null {
   if (!sources) return null;
-  const storable = {
-    ...sources,
-    findings: null,
-    ...(level < QUESTIONS_LEVEL && {
-      is_from_branch: false,
-      shell_variables: [],
-      unset_variables: [],
-      built_images: [],
-      build_variables: [],
-    }),
-  };
+  const storable = { ...sources, findings: null };
   const fits = (candidate: DeploySources): boolean =>
     Buffer.byteLength(JSON.stringify(candidate)) <= limits.deploy_sources_bytes_max;
   return [storable, { ...storable, built_images: [] }].find(fits) ?? null;

@@ -15,7 +15,6 @@ import type {
   StackBackupPolicy,
   VolumePolicy,
 } from '../../proto/types.js';
-import { DEFAULT_BACKUPS_LEVEL } from '../features/levels.js';
 import { BACKUP_EXCLUDE_LABEL, COPY_LABEL, STACK_LABEL } from '../labels.js';
 import { isTargetListed } from '../service/label-settings.js';
 import { isCacheVolume } from '../volume/anonymous.js';
@@ -98,7 +97,7 @@ const listExcludedSources = (spec: ServiceSpec): string[] =>
   );
 
 export const makesDefaultBackups = (cluster: Cluster | undefined): boolean =>
-  cluster !== undefined && cluster.feature_level >= DEFAULT_BACKUPS_LEVEL && !cluster.spec.default_backups_off;
+  cluster !== undefined && !cluster.spec.default_backups_off;
 
 /** A copy of a stack has nothing that its original lacks. */
 const wantsDefaultBackups = ({ labels, backup_opt_out }: ServiceSpec): boolean =>

@@ -3,8 +3,7 @@
  * the result with each specification (`Service.shared_volumes`), since it depends on the data that exists by then:
  * replicas that have separate copies keep them. Pure.
  */
-import type { Cluster, Service, ServiceSpec, Volume } from '../../proto/types.js';
-import { DEFAULT_SHARING_LEVEL } from '../features/levels.js';
+import type { Service, ServiceSpec, Volume } from '../../proto/types.js';
 import { listLocalVolumes } from '../service/local-volumes.js';
 import {
   isBoundToVolume,
@@ -16,11 +15,6 @@ import {
 } from './binding.js';
 import { resolveNodeIndependentVolumeName } from './names.js';
 import { buildFirstSlotTask } from './policy.js';
-
-interface SharingFacts {
-  cluster: Cluster | undefined;
-  listRecords: (name: string) => Iterable<Volume>;
-}
 
 /** Whether the file says that each replica has its own data: as such, as a cache, or as a member of a clustered store. */
 export const declaresCopies = ({ volumes, quorum }: ServiceSpec, source: string): boolean =>
@@ -39,11 +33,8 @@ const mustSpread = ({ task_template: { placement, network_owner }, endpoint_spec
   );
 
 /** Whether the replicas would share a new volume of data that their file says nothing about. */
-export const sharesByDefault = (spec: ServiceSpec, cluster: Cluster | undefined): boolean =>
-  (cluster?.feature_level ?? 0) >= DEFAULT_SHARING_LEVEL &&
-  Boolean(spec.mode.replicated) &&
-  !mustSpread(spec) &&
-  !spec.quorum?.group;
+export const sharesByDefault = (spec: ServiceSpec): boolean =>
+  Boolean(spec.mode.replicated) && !mustSpread(spec) && !spec.quorum?.group;
 
 /** Returns the mount sources for which the specification chooses neither sharing nor copies. */
 function listUndecidedVolumes(spec: ServiceSpec): string[] {
@@ -60,9 +51,8 @@ function listUndecidedVolumes(spec: ServiceSpec): string[] {
 export function decideSharedVolumes(
   spec: ServiceSpec,
   stored: SharingService | undefined,
-  { cluster, listRecords }: SharingFacts,
+  listRecords: (name: string) => Iterable<Volume>,
 ): string[] {
-  if ((cluster?.feature_level ?? 0) < DEFAULT_SHARING_LEVEL) return [];
   return listUndecidedVolumes(spec).filter((source) => {
     if (stored?.shared_volumes.includes(source)) return true;
     const task = buildFirstSlotTask(spec);
@@ -93,6 +83,6 @@ export function withSharedVolumes<Desired extends Pick<Service, 'spec'>>(
   stored: SharingService | undefined,
   desired: Desired,
 ): Desired & SharingService {
-  const facts = { cluster: view.cluster(), listRecords: (name: string) => view.volumes.byName(name) };
-  return { ...desired, shared_volumes: decideSharedVolumes(desired.spec, stored, facts) };
+  const listRecords = (name: string) => view.volumes.byName(name);
+  return { ...desired, shared_volumes: decideSharedVolumes(desired.spec, stored, listRecords) };
 }

@@ -18,15 +18,15 @@ export async function fetchChangesWithSharing<Changes extends ProposedChanges>(
   access: WarningRuleAccess,
 ): Promise<Changes> {
   if (!proposal.services.some(({ spec }) => hasReplicasOnVolume(spec))) return proposal;
-  const { cluster, volumes } = await fetchVolumeRecords(access);
+  const { volumes } = await fetchVolumeRecords(access);
   const listed = await collectItems((await access.cluster.listServices({ filters: {} }, access.call)).services);
   const decisions = new Map(listed.map(({ service }) => [service.spec.name, service.shared_volumes]));
   const records = Map.groupBy(volumes, ({ name }) => name);
-  const facts = { cluster, listRecords: (name: string) => records.get(name) ?? [] };
+  const listRecords = (name: string) => records.get(name) ?? [];
   const services = proposal.services.map(({ spec, before }) => {
     const stored = before ? { spec: before, shared_volumes: decisions.get(spec.name) ?? [] } : undefined;
     return {
-      spec: resolveSharing({ spec, shared_volumes: decideSharedVolumes(spec, stored, facts) }),
+      spec: resolveSharing({ spec, shared_volumes: decideSharedVolumes(spec, stored, listRecords) }),
       before: stored ? resolveSharing(stored) : null,
     };
   });

@@ -19,7 +19,7 @@ import { createWarning, type Warning } from '../../model/warnings/warning.js';
 import type { HostFolder } from '../../proto/gen/swarm/v1/HostFolder.js';
 import type { ProjectMount } from '../../proto/gen/swarm/v1/ProjectMount.js';
 import { makeServiceSpec } from '../../proto/objects.js';
-import type { Cluster, Node } from '../../proto/types.js';
+import type { Node } from '../../proto/types.js';
 import { convertProject } from '../convert/convert.js';
 import type { Project } from '../project.js';
 import { resolveVolumeContent, type MountContent, type MountContentInput } from './content.js';
@@ -54,7 +54,6 @@ interface ConversionContext {
   reader: ProjectReader;
   deployed: DeployedStack;
   hosts: HostPathInfo;
-  cluster: Cluster;
   editable?: readonly string[] | undefined;
   /**
    * Asks the nodes for the size of a host folder, and for any `obstacle` to its conversion. `node_id` is empty if no
@@ -172,14 +171,14 @@ function findReplicaProblem(root: VolumeRoot, context: ConversionContext): strin
 
 /** Replicas share a volume of data by default, but not one into which each node gets the project's files. */
 function willShare(service: string, { source, key }: VolumeRoot, context: ConversionContext): boolean {
-  const { project, deployed, cluster, editable = [] } = context;
+  const { project, deployed, editable = [] } = context;
   const { 'x-shared': isShared, 'x-on-loss': onLoss } = (key === undefined ? undefined : project.volumes[key]) ?? {};
   if (isShared === false || onLoss === 'empty') return false;
   if (editable.some((path) => resolveProjectPath(project, path) === source) || hasOnlySettings(source, context))
     return false;
   const { stack } = deployed;
   const spec = convertProject(project, stack).services.find(({ name }) => name === `${stack}_${service}`);
-  return spec !== undefined && sharesByDefault(makeServiceSpec(spec), cluster);
+  return spec !== undefined && sharesByDefault(makeServiceSpec(spec));
 }
 
 function hasOnlySettings(source: string, { project, reader }: ConversionContext): boolean {

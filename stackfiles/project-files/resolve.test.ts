@@ -4,10 +4,8 @@ import * as fs from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { limits } from '../../lib/limits.js';
-import { FEATURE_LEVEL } from '../../lib/version.js';
 import { decideSharedVolumes } from '../../model/volume/default-sharing.js';
 import type { ProjectVolume } from '../../proto/gen/swarm/v1/ProjectVolume.js';
-import { makeCluster } from '../../proto/objects.js';
 import { loadFiles, refusal } from '../testing/files.js';
 import { createProjectRig } from '../testing/project-rig.js';
 
@@ -266,8 +264,10 @@ test('project files: a conversion needs no x-shared for replicas that will share
   const copies = deploy(stack, 'volumes: {up: {x-folder: ./up, x-shared: false}}', false, CONVERT);
   await assert.rejects(copies, /would start without its data/);
   assert.match((await deploy(stack, '', false, CONVERT)).warnings, /^h1 copies \.\/up /);
-  const facts = { cluster: makeCluster({ feature_level: FEATURE_LEVEL }), listRecords: () => [] };
-  assert.deepEqual(decideSharedVolumes(state.specs[0]!, undefined, facts), ['shop_project.up']);
+  assert.deepEqual(
+    decideSharedVolumes(state.specs[0]!, undefined, () => []),
+    ['shop_project.up'],
+  );
 });
 
 test('project files: a conversion counts `scale` as replicas', async (t) => {

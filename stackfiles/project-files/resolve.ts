@@ -54,7 +54,6 @@ import type { LocalFileset, ProjectReader } from './reader.js';
 import { getRootKey, withProjectMounts, withRootVolumes } from './rewrite.js';
 
 type ProjectClusterAccess = ClusterAccess<
-  | 'getCluster'
   | 'listServices'
   | 'listVolumes'
   | 'listNodes'
@@ -142,13 +141,7 @@ async function resolveProjectPaths(access: ProjectClusterAccess, input: ProjectF
    * name.
    */
   const conversion: FolderConversionPlan = input.convertFolders
-    ? await planConversion(currentLayout, {
-        ...input,
-        deployed,
-        hosts,
-        measure,
-        cluster: await access.cluster.getCluster({}, access.call),
-      })
+    ? await planConversion(currentLayout, { ...input, deployed, hosts, measure })
     : { layout: currentLayout, origins: new Map(), warnings: [] };
   const { layout, origins } = conversion;
   const createInput = createContentInputFactory(input, conversion, deployed);

@@ -5,11 +5,10 @@ import type { TestContext } from 'node:test';
 import { createProjectReader } from '../../cli/project/reader.js';
 import { decodeText } from '../../lib/decode-text.js';
 import { swarmError } from '../../lib/errors.js';
-import { FEATURE_LEVEL } from '../../lib/version.js';
 import { parseManifest } from '../../model/project/manifest.js';
 import type { FilesetRef } from '../../proto/gen/swarm/v1/FilesetRef.js';
 import type { ProjectVolume } from '../../proto/gen/swarm/v1/ProjectVolume.js';
-import { makeCluster, makeNode, makeService, makeServiceSpec } from '../../proto/objects.js';
+import { makeNode, makeService, makeServiceSpec } from '../../proto/objects.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import { describeHostMounts } from '../plan/project-files.js';
 import { loadFiles } from './files.js';
@@ -47,7 +46,6 @@ export function createProjectRig(t: TestContext, files: Record<string, string | 
       written_volumes: [],
       volumes: [...state.volumes, ...state.unrecorded].filter(({ name }) => names.includes(name)),
     }),
-    getCluster: () => makeCluster({ feature_level: FEATURE_LEVEL }),
     listStackRevisions: () => ({ revisions: state.revisions }),
     measureHostFolder: ({ path }: { path: string }) => ({
       node_id: 'h1',

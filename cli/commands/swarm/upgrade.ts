@@ -5,7 +5,6 @@ import { nanosToMillis, formatRfc3339 } from '../../../lib/clock.js';
 import { swarmError, type SwarmError } from '../../../lib/errors.js';
 import { ensureFolder } from '../../../lib/files.js';
 import { RENEW_COMMAND } from '../../../model/image/system-images.js';
-import { checkAnswered, type ConsentOptions } from '../../../model/questions/consent.js';
 import { decodeBackup } from '../../../proto/backup-file.js';
 import type { Cluster } from '../../../proto/types.js';
 import type { App, Io } from '../../app.js';
@@ -19,24 +18,18 @@ import { fetchInitialView, resolveNodeIds, inspectHosts } from '../../hosts/roll
 import { getExpectedErrorMessage } from '../../hosts/rolling/run-rolling.js';
 import { runUpgrade } from '../../hosts/upgrade/run-upgrade.js';
 import { checkManagerVersions, findDowngradeProblem, planUpgrade } from '../../hosts/upgrade/plan.js';
-import {
-  fetchUpgradeQuestions,
-  listNodesGainingRules,
-  usesUnlistedCertificate,
-} from '../../hosts/upgrade/preflight.js';
 import { renderUpgradePlan } from '../../hosts/upgrade/render.js';
 import { writePrivateFile } from '../../private-file.js';
 import { describeSecrecy } from '../../render/backup.js';
 import { joinLines } from '../../render/escape.js';
 import { confirm } from '../../confirm.js';
 import { createYesOption } from '../../flags/scripting.js';
-import { addAcceptOption, runWithConsentPrompts } from '../consent.js';
 import type { AddCommand } from '../shared.js';
 import { renewSystemImages } from './renew-images.js';
 import { createWarning } from '../../../model/warnings/warning.js';
 import { formatWarning } from '../../render/warning.js';
 
-interface Options extends ConsentOptions {
+interface Options {
   dryRun?: boolean;
   backup?: string;
   skip?: string[];
@@ -44,8 +37,6 @@ interface Options extends ConsentOptions {
 }
 
 const HELP = `
-It first names what would wait or lose its path under the new version's rules, and stops until that is fixed or accepted.
-
 Upgrades followers, the leader, and then workers. Containers keep running. It stops at the first node that is unhealthy,
 and puts the old version back there. Run it again to continue, also after Ctrl-C. At the end, it renews the images of
 HAProxy and restic, as "swarm update --renew-images" does.
@@ -61,11 +52,8 @@ Examples:
   swarm -H ssh://root@10.0.0.1 upgrade
   swarm upgrade --yes --backup /backups/before-upgrade swarm-ts.tgz`;
 
-const UNLISTED_CERTIFICATE =
-  'The certificate of this command is not one that "swarm access ls" lists, and upgraded managers refuse it. Get a new one with "swarm access add NAME --role admin".';
-
 export const addCommand: AddCommand = (command, app) => {
-  addAcceptOption(command)
+  command
     .argument('[file]', 'package from "npm pack" (default: the version of this command)')
     .addOption(createYesOption('Do not ask before the upgrade'))
     .option('--dry-run', 'Check the hosts and show the plan, and do not upgrade')
@@ -91,12 +79,6 @@ async function upgrade(app: App, file: string | undefined, options: Options): Pr
   if (downgradeProblem !== undefined) throw createRefusedError([downgradeProblem]);
   const skipped = await resolveNodeIds(app, options.skip);
   const nodes = initialClusterState.nodes.filter(({ id }) => !skipped.includes(id));
-  const gainingRules = listNodesGainingRules(nodes, targetRelease);
-  if (gainingRules.length > 0) {
-    if (usesUnlistedCertificate(app)) throw createRefusedError([UNLISTED_CERTIFICATE]);
-    const questions = await fetchUpgradeQuestions(app, initialClusterState.nodes, gainingRules);
-    await runWithConsentPrompts(app, options, (consent) => Promise.try(checkAnswered, questions, consent));
-  }
 
   return HostPool.use(app, async (pool) => {
     /**

@@ -4,11 +4,8 @@
  * levels.ts. `Control` is the gRPC service by which clients manage the cluster.
  */
 import { must } from '../../../lib/assert.js';
-import { SwarmError } from '../../../lib/errors.js';
 import type { ClusterCall } from '../../../model/cluster-api.js';
 import type { FeatureDetector } from '../../../model/features/features.js';
-import { QUESTIONS_LEVEL } from '../../../model/features/levels.js';
-import { isQuestionCode, type QuestionCode } from '../../../model/questions/question.js';
 import { getServiceMethods } from '../../../proto/messages.js';
 import {
   checkFeaturesAvailable,
@@ -106,15 +103,4 @@ export function createRequestCheck(
     for (const stored of REPLACED_SPECS[method]?.(view, request) ?? [])
       checkCallerLevel(features, featureLevel, stored);
   };
-}
-
-/** The questions that clients of 0.24.0 can answer. */
-const EARLIER_QUESTIONS: readonly QuestionCode[] = ['OLDER_DATA', 'EMPTY_DATA'];
-
-/** An older client takes an error code that it does not know for a broken connection, and lacks the advised flag. */
-export function adaptErrorToCaller(error: unknown, { featureLevel = QUESTIONS_LEVEL }: ClusterCall): unknown {
-  if (!(error instanceof SwarmError) || featureLevel >= QUESTIONS_LEVEL) return error;
-  if (!isQuestionCode(error.code) || EARLIER_QUESTIONS.includes(error.code)) return error;
-  const message = `${error.message}. This command is too old for that flag. Upgrade swarm-ts where it runs`;
-  return new SwarmError('CALLER_TOO_OLD', message, { cause: error });
 }

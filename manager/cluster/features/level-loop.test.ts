@@ -5,7 +5,6 @@ import { SimClock } from '../../../lib/clock.js';
 import { silentLog } from '../../../lib/log.js';
 import { SystemRandom } from '../../../lib/random.js';
 import { FEATURE_LEVEL, LAST_RELEASE } from '../../../lib/version.js';
-import { REQUIRED_ENCRYPTION_LEVEL } from '../../../model/features/levels.js';
 import type { ClusterSpecInput } from '../../../proto/gen/swarm/v1/ClusterSpec.js';
 import type { NodeInput } from '../../../proto/gen/swarm/v1/Node.js';
 import { makeCluster, makeNode } from '../../../proto/objects.js';
@@ -85,18 +84,12 @@ test('level loop: a swarm from before the last release waits for no manager', as
   }
 });
 
-const UPGRADED = at(REQUIRED_ENCRYPTION_LEVEL);
+const UPGRADED = at(FEATURE_LEVEL);
 
-test('level loop: encryption becomes required with the last manager, and a later choice stays', async (t) => {
-  const { change, store, getCluster } = await running(t, { network_encryption: 'on' });
-  await change('a', UPGRADED);
-  assert.equal(getCluster().spec.network_encryption, 'on');
-  await change('b', UPGRADED);
-  assert.equal(getCluster().spec.network_encryption, 'required');
-  const object = makeCluster({ ...getCluster(), spec: { network_encryption: 'on' } });
-  await store.update(() => [{ action: 'update', kind: 'cluster', object }]);
-  await change('w', UPGRADED);
-  assert.equal(getCluster().spec.network_encryption, 'on');
+test('level loop: a choice of encryption stays when the level rises', async (t) => {
+  const { change, getCluster } = await running(t, { network_encryption: 'on' });
+  for (const manager of ['a', 'b']) await change(manager, UPGRADED);
+  assert.deepEqual([getCluster().feature_level, getCluster().spec.network_encryption], [FEATURE_LEVEL, 'on']);
 });
 
 test('level loop: an older swarm encrypts where it can once its last node is upgraded, and keeps a setting', async (t) => {

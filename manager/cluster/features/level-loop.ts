@@ -4,7 +4,7 @@
  *
  * - Owns: `feature_level` of the cluster.
  * - Watches: the levels, roles and states of nodes.
- * - Writes: the cluster's level, and with it the default encryption.
+ * - Writes: the cluster's level, and the encryption of a swarm that has no setting for it.
  * - Never: lowers the cluster's level, or raises it from that of the last release while a manager is down.
  */
 import { KeyedLoop } from '../../loops/keyed-loop.js';
@@ -47,7 +47,7 @@ export class FeatureLevelLoop extends KeyedLoop {
 function planLevelRaise(view: StoreView): StoreChange[] {
   const [cluster, feature_level] = [view.cluster(), computeNextClusterLevel(view)];
   if (!cluster) return [];
-  const network_encryption = computeUpgradedEncryption(cluster, feature_level, view.nodes.values());
+  const network_encryption = computeUpgradedEncryption(cluster, view.nodes.values());
   if (feature_level === cluster.feature_level && network_encryption === cluster.spec.network_encryption) return [];
   const spec = { ...cluster.spec, network_encryption };
   return [{ action: 'update', kind: 'cluster', object: { ...cluster, feature_level, spec } }];

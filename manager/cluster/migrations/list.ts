@@ -10,7 +10,7 @@ import { DOWN_TIMES, INCIDENT_TITLES, REASON_CODES, STATUS_LENGTHS } from './ste
 import { DATASETS } from './steps/datasets.js';
 
 export const MIGRATIONS: readonly Migration[] = [
-  // 0.25.0, at once
+  // 0.25.0
   INGRESS_NETWORK,
   REASON_CODES,
   STATUS_LENGTHS,
@@ -20,8 +20,6 @@ export const MIGRATIONS: readonly Migration[] = [
   FOLDER_VERSIONS,
   FORMER_STANDBYS,
   PASSWORD_EXPOSURES,
-
-  // 0.25.0, at level 24
   CLUSTER_DEFAULTS,
   ROLE_NAMES,
   POLL_INTERVALS,

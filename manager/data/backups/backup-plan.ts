@@ -29,7 +29,6 @@ import type { StoreView } from '../../store/types.js';
 import { findReceiver } from './archive/receiver.js';
 import { findAnyTarget } from './built-in/target.js';
 import { computeFreezeLimit } from './freeze-round.js';
-import { explainOutdatedNode } from './host-folders.js';
 import { getMethodDriver } from './methods.js';
 import { isNodeUp, explainRestartObstacle } from './nodes.js';
 import { getOwnRepository } from './repository.js';
@@ -130,8 +129,6 @@ function explainDoubtfulData(view: StoreView, volume: Volume): string | undefine
   if (!has_data || node_id === '') return 'no task has started on it yet';
   if (survey !== 'done') return 'the nodes have yet to say which of them have it';
   if (!isNodeUp(view, node_id)) return `its node ${formatNodeName(view, node_id)} is not ready`;
-  const outdated = explainOutdatedNode(volume, view.nodes.get(node_id));
-  if (outdated !== undefined) return outdated;
   if (missing !== 'present')
     return `its data is missing on ${formatNodeName(view, node_id)}. "swarm status" says what to do`;
   const split = findBlockingSplit(view, volume);

@@ -1,21 +1,12 @@
 /** The steps in which the backup and the restore of a host folder differ from those of a volume. */
-import { FOLDER_BACKUPS_LEVEL } from '../../../model/features/levels.js';
 import { isWithin } from '../../../model/host-paths/binds.js';
-import { getNodeName } from '../../../model/node/name.js';
 import { getFutureNodeId } from '../../../model/volume/activity.js';
 import type { FolderRestore } from '../../../model/volume/calls/folder-backups.js';
 import type { FolderRecord } from '../../../proto/gen/swarm/v1/FolderRecord.js';
 import type { HostPath, Node, Volume } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
-import { getNodeLevel } from '../../rules/objects/levels.js';
 import type { StoreView } from '../../store/types.js';
 import type { SingleVolumeRun } from '../volumes/run.js';
-
-/** Returns why the node can neither back up nor restore the record's data. */
-export const explainOutdatedNode = ({ host_folder }: Pick<Volume, 'host_folder'>, node?: Node): string | undefined =>
-  host_folder && node && getNodeLevel(node) < FOLDER_BACKUPS_LEVEL
-    ? `${getNodeName(node)} must be upgraded first, since ${host_folder.path} is a host folder`
-    : undefined;
 
 /** Has the node check the folder before a backup, and records whether it is a single file. */
 export async function checkHostFolder(run: SingleVolumeRun, callNode: CallNode, signal: AbortSignal): Promise<void> {

@@ -24,7 +24,7 @@ import { awaitsBlockedUpdate } from '../../rules/tasks/slot-version.js';
 import { listBoundServices, listTasksOnTrueCopy } from '../../rules/volumes/find.js';
 import { createStoreDraft } from '../../store/draft.js';
 import type { StoreView } from '../../store/types.js';
-import { explainOutdatedNode, listFolderCompanions, withReportedFolder } from './host-folders.js';
+import { listFolderCompanions, withReportedFolder } from './host-folders.js';
 
 export const isNodeUp = (view: StoreView, nodeId: string): boolean => view.nodes.get(nodeId)?.status.state === 'ready';
 
@@ -130,7 +130,7 @@ function withRestoredFolders(view: StoreView, volume: Volume, node: Node): Store
 /** Returns why the volume cannot be restored on the node, or undefined if it can. */
 export function explainUnfitRestoreNode(view: StoreView, volume: Volume, node: Node): string | undefined {
   const name = getNodeName(node);
-  const why = explainUnusableNode(node) ?? explainOutdatedNode(volume, node);
+  const why = explainUnusableNode(node);
   if (why !== undefined) return why;
   if (node.id === volume.node_id) return explainRestartObstacle(withRestoredFolders(view, volume, node), volume);
   if (!isSchedulable(node)) return `${name} takes no new tasks`;

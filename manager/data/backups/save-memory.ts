@@ -4,7 +4,6 @@
  * stores the files as they are instead.
  */
 import type { Millis } from '../../../lib/clock.js';
-import { MEMORY_SAVES_LEVEL } from '../../../model/features/levels.js';
 import { isRunningOrWaitingForPort } from '../../../model/task/readiness.js';
 import { isBuiltIn } from '../../../model/volume/built-in.js';
 import { listRecordMounts } from '../../../model/volume/host-folder.js';
@@ -12,7 +11,6 @@ import { findUnsavedProgram, type MemoryStoreProgram } from '../../../model/volu
 import type { Task, Volume } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { explainVolumeCopyDenial } from '../../rules/objects/containers.js';
-import { getNodeLevel } from '../../rules/objects/levels.js';
 import { listTasksOnTrueCopy } from '../../rules/volumes/find.js';
 import type { StoreView } from '../../store/types.js';
 import type { SingleVolumeRun } from '../volumes/run.js';
@@ -72,12 +70,11 @@ async function requestSave(
   task: Task,
   { isRedis }: MemoryStoreProgram,
 ): Promise<string> {
-  const [node, containerId] = [view.nodes.get(task.node_id), getTaskContainerId(task)];
   if (!isRedis) return 'it cannot be asked to';
   // A backup of that node's volume fails anyway, or waits for the node. It must not then go without the memory.
   if (!isNodeUp(view, task.node_id)) return 'its node was not ready';
-  if (!node || getNodeLevel(node) < MEMORY_SAVES_LEVEL) return 'its node runs an older version of swarm-ts';
   const denial = explainVolumeCopyDenial(view, name);
   if (denial) return `a request would run a command in its container, but ${denial}`;
-  return (await callNode(node.id, 'backup-save-memory', { containerId }, { signal })).obstacle;
+  return (await callNode(task.node_id, 'backup-save-memory', { containerId: getTaskContainerId(task) }, { signal }))
+    .obstacle;
 }

@@ -28,7 +28,6 @@ import type { PreviewFilesetResponse } from '../../../proto/gen/swarm/v1/Preview
 import type { UploadFilesetRequest } from '../../../proto/gen/swarm/v1/UploadFilesetRequest.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { listDesiredFolderVersions } from '../../rules/objects/folder-versions.js';
-import { withDatasets } from '../../rules/datasets/view.js';
 import { formatNodeName } from '../../rules/volumes/find.js';
 import type { StoreView } from '../../store/types.js';
 import { canBeSurveyed } from '../volumes/survey.js';
@@ -180,7 +179,7 @@ export class FilesetApi {
       if (decidingReports.length === 0) return [];
       return { name, has_data: withData.length > 0, is_seeded: decidingReports.every(({ is_seeded }) => is_seeded) };
     });
-    const written = listUses(withDatasets(view).datasets.byStack(stack)).filter(
+    const written = listUses(view.datasets.byStack(stack)).filter(
       (use) => use.stack === stack && use.is_project_folder && use.start_epoch > 0,
     );
     return {

@@ -6,7 +6,6 @@ import { cleanPath, pathExists } from '../../../model/host-paths/entries.js';
 import type { FindHostPathsRequest } from '../../../proto/gen/swarm/v1/FindHostPathsRequest.js';
 import type { FindHostPathsResponse } from '../../../proto/gen/swarm/v1/FindHostPathsResponse.js';
 import type { Node } from '../../../proto/types.js';
-import { withDatasets } from '../../rules/datasets/view.js';
 import type { Store } from '../../store/types.js';
 import { queryHostPaths, type HostPathQueryOptions } from './query-nodes.js';
 
@@ -29,7 +28,7 @@ export async function findHostPaths(
   signal.throwIfAborted();
   /** A path also counts if the store has recorded that a task has written to it on that node. */
   const hasPath = (node: Node, path: string): boolean =>
-    pathExists(findings.get(node.id)?.get(path)) || isFolderWritten(withDatasets(options.store.view), node, path);
+    pathExists(findings.get(node.id)?.get(path)) || isFolderWritten(options.store.view, node, path);
   const isUnanswered = ({ id }: Node): boolean =>
     paths.some((path) => findings.get(id)?.get(path)?.content === 'unknown');
   const toSortedIds = (selected: readonly Node[]): string[] => selected.map(({ id }) => id).sort();

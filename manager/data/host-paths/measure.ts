@@ -14,7 +14,6 @@ import { getNodeName } from '../../../model/node/name.js';
 import type { HostFolder } from '../../../proto/gen/swarm/v1/HostFolder.js';
 import type { MeasureHostFolderRequest } from '../../../proto/gen/swarm/v1/MeasureHostFolderRequest.js';
 import type { Node } from '../../../proto/types.js';
-import { withDatasets } from '../../rules/datasets/view.js';
 import type { Store, StoreView } from '../../store/types.js';
 import { queryHostPaths, type HostPathQueryOptions } from './query-nodes.js';
 import { parseHostPath } from './find.js';
@@ -63,7 +62,7 @@ async function findNodesWithData(options: MeasureOptions, path: string, signal: 
   const deadline = clock.monotonic() + limits.conversion_answer_ms;
   await query([...store.view.nodes.values()], limits.host_path_answer_ms);
   for (;;) {
-    const dataNodes = selectNodesWithData(withDatasets(store.view), [...pathStates.values()], path);
+    const dataNodes = selectNodesWithData(store.view, [...pathStates.values()], path);
     const unanswered = dataNodes.filter(({ finding }) => finding.content === 'unknown');
     if (unanswered.length === 0) return dataNodes;
     if (clock.monotonic() >= deadline) {

@@ -15,7 +15,6 @@ import {
 import { getTaskReason } from '../../../model/reasons.js';
 import { hasStarted, isTerminal, isDesiredToRun } from '../../../model/task/state.js';
 import type { HostPath, Node, Task } from '../../../proto/types.js';
-import { withDatasets } from '../../rules/datasets/view.js';
 import { getTriggeringVersion } from '../../rules/volumes/host-path-placement.js';
 import type { StoreView } from '../../store/types.js';
 
@@ -39,7 +38,7 @@ export class HostPathUsage {
   readonly #openPaths = new Map<string, Set<string>>();
 
   constructor(view: StoreView) {
-    this.#view = withDatasets(view);
+    this.#view = view;
   }
 
   add(task: Task): void {
@@ -141,9 +140,8 @@ export function applyAnswer(
 }
 
 /** Returns the node as responses have it. Clients have no datasets, and warn about the folders that tasks would leave. */
-export function withFolderWriters(stored: StoreView, node: Node): Node {
+export function withFolderWriters(view: StoreView, node: Node): Node {
   if (node.host_paths.length === 0) return node;
-  const view = withDatasets(stored);
   const host_paths = node.host_paths.map((entry) => ({
     ...entry,
     written: isFolderWritten(view, node, entry.path),

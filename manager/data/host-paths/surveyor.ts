@@ -15,7 +15,6 @@ import type { Node, Task } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { commitBatches } from '../../loops/commit-batches.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
-import { withDatasets } from '../../rules/datasets/view.js';
 import { canReportPaths } from '../../rules/volumes/host-path-placement.js';
 import type { StoreChange } from '../../store/types.js';
 import type { StoreEventHandlers } from '../../store/watches.js';
@@ -102,7 +101,7 @@ export class HostPathSurveyor extends KeyedLoop<LoopOptions & { callNode: CallNo
   /** Returns which paths to ask each node about. A path `isAwaited` if a task cannot be placed until it is found. */
   async #buildQueries(nodes: readonly Node[], usage: HostPathUsage): Promise<HostPathQuery[]> {
     const { clock, store } = this.options;
-    const view = withDatasets(store.view);
+    const { view } = store;
     const now = clock.monotonic();
     const [isPollDue, isRecheckDue] = [now >= this.#poll.at, now >= this.#recheckAt];
     const { pause } = this.#poll;

@@ -1,12 +1,12 @@
 /**
  * The leader's loop that completes the datasets. Each transaction carries its own, as far as they fit into it.
  *
- * - Watches: the cluster's feature level, the nodes' write records, and the removal of revisions.
+ * - Watches: the nodes' write records, and the removal of revisions.
  * - Writes: datasets.
  */
 import { groupWriteRecords } from '../../../model/dataset/reports.js';
 import { KeyedLoop } from '../../loops/keyed-loop.js';
-import { listDataServices, observeServices, storesDatasets } from '../../rules/datasets/view.js';
+import { listDataServices, observeServices } from '../../rules/datasets/view.js';
 import { observeImages } from '../../rules/tasks/image-history.js';
 import { fitTransaction } from '../../store/transaction.js';
 import type { StoreEventHandlers } from '../../store/watches.js';
@@ -20,9 +20,6 @@ export class DatasetRecorder extends KeyedLoop {
     this.enqueueEach([...listDataServices(view), ...withImages], (name) => this.enqueue(name));
   }
   protected readonly watches: StoreEventHandlers = {
-    cluster: (event) => {
-      if (event.action === 'update' && event.old.feature_level !== event.object.feature_level) this.enqueueAll();
-    },
     stack_revision: ({ action, object }) => {
       if (action !== 'remove') return;
       for (const { name } of object.services) if (!this.options.store.view.services.byName(name)) this.enqueue(name);
@@ -36,7 +33,7 @@ export class DatasetRecorder extends KeyedLoop {
 
   protected async reconcile(name: string): Promise<void> {
     await this.options.store.update((view) => {
-      const changes = storesDatasets(view) ? [...observeServices(view, [name]), ...observeImages(view, name)] : [];
+      const changes = [...observeServices(view, [name]), ...observeImages(view, name)];
       const fitting = fitTransaction(changes);
       if (fitting.length < changes.length) this.enqueue(name);
       return fitting;

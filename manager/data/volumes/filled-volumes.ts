@@ -15,7 +15,6 @@ import { listNodeIndependentVolumeNames } from '../../../model/volume/names.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import { makeVolume } from '../../../proto/objects.js';
 import type { Node, ServiceSpec, Volume } from '../../../proto/types.js';
-import { withDatasets } from '../../rules/datasets/view.js';
 import { createStoreDraft } from '../../store/draft.js';
 import type { StoreView } from '../../store/types.js';
 import { surveyNode, type SurveyOptions } from './ask-node.js';
@@ -34,7 +33,7 @@ export async function fetchFilledVolumes(
 ): Promise<Volume[]> {
   const names = [...new Set(specs.flatMap(listDataVolumeNames))].filter((name) => !hasRecord(view, name));
   if (names.length === 0) return [];
-  const { datasets } = withDatasets(view);
+  const { datasets } = view;
   const uses = specs.flatMap(({ name, labels }) => {
     const stack = labels[STACK_LABEL];
     return listUses([...datasets.byService(name), ...(stack === undefined ? [] : datasets.byStack(stack))]);

@@ -7,11 +7,9 @@ import { hasSameDirectories, isSameLocation, listWritableMounts } from '../../..
 import type { TaskError } from '../../../model/reasons.js';
 import type { Service, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import { storesDatasets, withDatasets } from './view.js';
 
 /** Returns the data for which the service's next tasks wait. */
-export const findAwaitedData = (view: StoreView, service: Service): LackedData[] =>
-  findLackedData(withDatasets(view), service);
+export const findAwaitedData = (view: StoreView, service: Service): LackedData[] => findLackedData(view, service);
 
 const hasServiceDirectories = ({ spec }: Service, task: Task): boolean =>
   hasSameDirectories(spec, { ...spec, task_template: task.spec });
@@ -33,12 +31,12 @@ export function findOlderDataError(task: Task, view: StoreView): TaskError | und
  */
 export function getDataFields(task: Task, view: StoreView): Pick<Task, 'data_epoch' | 'former_name'> {
   const service = task.run ? undefined : view.services.get(task.service_id);
-  const uses = service ? listOwnUses(withDatasets(view), service.spec.name) : [];
+  const uses = service ? listOwnUses(view, service.spec.name) : [];
   if (!service || (uses.length === 0 && task.spec.container_spec.mounts.every(({ read_only }) => read_only)))
     return { data_epoch: 0, former_name: '' };
   return {
     data_epoch: Math.max(getDataEpoch(service), ...uses.map(({ start_epoch }) => start_epoch)),
-    former_name: storesDatasets(view) ? (service.former_services[0]?.name ?? '') : '',
+    former_name: service.former_services[0]?.name ?? '',
   };
 }
 
@@ -46,9 +44,8 @@ export function getDataFields(task: Task, view: StoreView): Pick<Task, 'data_epo
  * Returns a directory of `old` that an automatic rollback leaves. The old task may yet become ready there, so it must
  * stop before the next one starts.
  */
-export function findLeftDirectory(stored: StoreView, service: Service, old: Task): DataUse | undefined {
+export function findLeftDirectory(view: StoreView, service: Service, old: Task): DataUse | undefined {
   if (!service.gives_up_no_data || hasServiceDirectories(service, old)) return undefined;
-  const view = withDatasets(stored);
   const [mounts, oldMounts] = [getServiceMounts(service.spec), listWritableMounts(old)];
   return listOwnUses(view, service.spec.name).find(
     (use) =>

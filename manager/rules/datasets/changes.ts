@@ -7,7 +7,6 @@ import {
   giveUpLackedData,
   rebind,
   type ChangeActor,
-  type DataBinding,
   type Rebinding,
 } from '../../../model/dataset/rebind.js';
 import { differInCommonData } from '../../../model/dataset/split.js';
@@ -27,7 +26,6 @@ import type { StoreMoment, StoreView } from '../../store/types.js';
 import { findAwaitedData } from './admit.js';
 import { findLeftAnonymousFolders } from './anonymous-folders.js';
 import { describeOlderDatabase, findOlderDatabases } from './older-databases.js';
-import { storesDatasets, withDatasets } from './view.js';
 
 export interface DataRisks {
   questions: Question[];
@@ -51,7 +49,7 @@ export const rebindServices = (
   proposed: ProposedServices,
   actor: ChangeActor = 'user',
   hasConsent = false,
-): Rebinding => rebind(withDatasets(moment.view), proposed, actor, proposeEpoch(moment, hasConsent));
+): Rebinding => rebind(moment.view, proposed, actor, proposeEpoch(moment, hasConsent));
 
 /** Returns what a change asks of a user, and what it only tells them. */
 export function findDataRisks(moment: StoreMoment, proposed: ProposedServices, actor: ChangeActor = 'user'): DataRisks {
@@ -123,7 +121,7 @@ export function withDataBinding(
     specs: [spec, ...(revisionChange?.specs ?? []).filter(({ name }) => name !== spec.name)],
   };
   const rebinding = changesMounts(stored?.spec, spec)
-    ? rebind(withDatasets(view), proposed, actor, proposeEpoch(moment, acceptsOlderData), spec.name)
+    ? rebind(view, proposed, actor, proposeEpoch(moment, acceptsOlderData), spec.name)
     : undefined;
   // Between the steps of a revision, a database may still have the directory that it is to leave.
   const open = [
@@ -135,13 +133,9 @@ export function withDataBinding(
 
   const binding = rebinding?.bindings.get(spec.name);
   if (stored && acceptsOlderData && (binding || findAwaitedData(view, stored).length > 0))
-    return { ...next, ...giveUpLackedData(withDatasets(view), stored, proposeEpoch(moment, true)) };
-  return binding ? { ...next, ...toStorableBinding(view, binding) } : next;
+    return { ...next, ...giveUpLackedData(view, stored, proposeEpoch(moment, true)) };
+  return binding ? { ...next, ...binding } : next;
 }
-
-/** A manager of the last release knows only the epoch. */
-const toStorableBinding = (view: StoreView, binding: DataBinding): Partial<DataBinding> =>
-  storesDatasets(view) ? binding : { data_epoch: binding.data_epoch, data_switch: null };
 
 /** Whether the leader may give the service this version by itself, where no user can accept a loss of data. */
 export const mayRollBackTo = (view: StoreView, spec: ServiceSpec): boolean =>
@@ -151,7 +145,7 @@ export const mayRollBackTo = (view: StoreView, spec: ServiceSpec): boolean =>
 export function awaitsWriteReport(view: StoreView, { spec }: Service): boolean {
   const isUnreported = ({ node_id, ready_epoch, served_epoch }: DataUse): boolean =>
     ready_epoch > served_epoch && view.nodes.get(node_id)?.status.state === 'ready';
-  return listOwnUses(withDatasets(view), spec.name).some(isUnreported);
+  return listOwnUses(view, spec.name).some(isUnreported);
 }
 
 /** A slot may also continue with an earlier version as long as other tasks still use that version's data. */

@@ -15,7 +15,6 @@ import { isJob } from '../../../model/service/mode.js';
 import { isSameMessage } from '../../../proto/objects.js';
 import type { Service, ServiceSpec } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import { withDatasets } from './view.js';
 
 export interface OlderDatabase {
   caller: string;
@@ -116,8 +115,8 @@ function namesAsHost(caller: ServiceSpec, other: ServiceSpec): boolean {
 }
 
 /** Returns the uses of the service's data directories in which a file has changed. */
-function listWrittenData(stored: StoreView, spec: ServiceSpec): DataUse[] {
-  const [view, mounts] = [withDatasets(stored), getServiceMounts(spec)];
+function listWrittenData(view: StoreView, spec: ServiceSpec): DataUse[] {
+  const mounts = getServiceMounts(spec);
   return mounts.writable.flatMap((mount) => {
     const use = findLastUse(view, mounts, listDirectoryUses(view, mount).filter(hasChanged), mount);
     return use && mounts.holdsData(use) ? { ...use, service: spec.name } : [];

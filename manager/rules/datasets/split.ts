@@ -4,8 +4,7 @@ import { toSplitRisk } from '../../../model/dataset/split-text.js';
 import { findSplitDirectories } from '../../../model/dataset/split.js';
 import type { Risk } from '../../../model/warnings/risk.js';
 import type { StoreView } from '../../store/types.js';
-import { withDatasets } from './view.js';
 
 /** Its questions refuse the change, and a preview has its warnings. */
 export const listSplitRisks = (view: StoreView, proposed: ProposedServices): Risk[] =>
-  findSplitDirectories(withDatasets(view), proposed).map(toSplitRisk);
+  findSplitDirectories(view, proposed).map(toSplitRisk);

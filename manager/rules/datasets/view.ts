@@ -1,13 +1,8 @@
-/** Gives the rules their datasets, also while a manager of the last release keeps the store from having any. Pure. */
+/** Computes the writes that keep the store's datasets up to date. Pure. */
 import { DatasetObserver, isUnused } from '../../../model/dataset/observe.js';
 import { groupWriteRecords, listEarlierFolderWriters } from '../../../model/dataset/reports.js';
 import { listServiceKeys } from '../../../model/dataset/use.js';
-import { DATASETS_LEVEL } from '../../../model/features/levels.js';
-import { DatasetTable } from '../../store/tables.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
-import { getClusterLevel } from '../objects/levels.js';
-
-export const storesDatasets = (view: StoreView): boolean => getClusterLevel(view) >= DATASETS_LEVEL;
 
 /** Returns the names of all services that may have data, also those that were removed. */
 export const listDataServices = (view: StoreView): Set<string> =>
@@ -28,18 +23,4 @@ export function observeServices(view: StoreView, names: Iterable<string>): (Stor
     const action = isUnused(object) ? 'remove' : view.datasets.get(object.id) ? 'update' : 'create';
     return { action, kind: 'dataset', object };
   });
-}
-
-/** A draft has its own table of services, so what it computes never reaches a real decision. */
-const importCache = new WeakMap<StoreView['services'], { index: number; datasets: DatasetTable }>();
-
-export function withDatasets(view: StoreView): StoreView {
-  if (storesDatasets(view) || view.datasets.size > 0) return view;
-  let imported = importCache.get(view.services);
-  if (imported?.index !== view.index) {
-    imported = { index: view.index, datasets: new DatasetTable() };
-    for (const { object } of observeServices(view, listDataServices(view))) imported.datasets.put(object);
-    importCache.set(view.services, imported);
-  }
-  return { ...view, datasets: imported.datasets, cluster: () => view.cluster() };
 }

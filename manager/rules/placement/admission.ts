@@ -19,7 +19,7 @@ import { isSameMessage } from '../../../proto/objects.js';
 import type { Node, Service, Task } from '../../../proto/types.js';
 import { createStoreDraft, type StoreDraft } from '../../store/draft.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
-import { observeServices, storesDatasets } from '../datasets/view.js';
+import { observeServices } from '../datasets/view.js';
 import { listImageServices, observeImages } from '../tasks/image-history.js';
 import { findStartObstacle } from './start-obstacle.js';
 
@@ -29,7 +29,6 @@ import { findStartObstacle } from './start-obstacle.js';
  * ASSIGNMENT_REFUSED if a task must not start on its node.
  */
 export function admitTransaction(view: StoreView, changes: readonly StoreChange[]): StoreChange[] {
-  if (!storesDatasets(view)) return [];
   checkAssignments(view, changes);
   const names = new Set(changes.flatMap((change) => listAffectedServices(view, change)));
   const withImages = new Set(changes.flatMap((change) => listImageServices(view, change)));

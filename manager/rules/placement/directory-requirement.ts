@@ -36,7 +36,6 @@ import { keepsAnonymousVolume, withKeptVolumes } from '../../../model/volume/ano
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import type { Node, Service, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import { withDatasets } from '../datasets/view.js';
 import { mayHaveContainer } from '../tasks/task.js';
 import { listTasksOnTrueCopy } from '../volumes/find.js';
 import { formatNodeCount, type PlacementRequirement } from './filters/filter.js';
@@ -64,7 +63,7 @@ export function findDirectoryRequirement(task: Task, view: StoreView): Directory
   if (task.run || !hasMounts(task)) return undefined;
   const workload = getWorkload(task, view);
   return workload.mounts.some(({ isWritable }) => isWritable)
-    ? new DirectoryRequirement(task, workload, withDatasets(view))
+    ? new DirectoryRequirement(task, workload, view)
     : undefined;
 }
 

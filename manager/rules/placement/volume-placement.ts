@@ -7,7 +7,6 @@
  * volume. A service is "bound" to a volume if its tasks must run on the node with the true copy. A task with `run` set
  * is a one-off task from `swarm run`.
  */
-import { LEFT_COPIES_LEVEL } from '../../../model/features/levels.js';
 import { listHostBinds } from '../../../model/host-paths/binds.js';
 import type { TaskError } from '../../../model/reasons.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
@@ -18,7 +17,6 @@ import { listFolderRecords, listRecordNames, listRecordsUsedByTask } from '../..
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import type { Node, Service, Task, Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import { getClusterLevel } from '../objects/levels.js';
 import { acceptsServiceTasks } from '../tasks/task.js';
 import { listBoundServices, listTasksOnTrueCopy } from '../volumes/find.js';
 import { findHostPathPlacement, HostPathPlacement } from '../volumes/host-path-placement.js';
@@ -296,7 +294,7 @@ export class VolumePlacement {
     if (nodeId === volume.node_id) return volume;
     if (this.#mayTakeCopy(volume, nodeId)) return withTrueCopy(volume, { nodeId, oldCopy: markStale(now), now });
     if (this.#explainStayingPeers(binding, nodeId) !== undefined) return volume; // the task stays on its fork
-    const cause = hasPeers && getClusterLevel(this.#view) >= LEFT_COPIES_LEVEL ? 'left' : 'forked';
+    const cause = hasPeers ? 'left' : 'forked';
     // The mark only has to be random, so the task's id will do.
     const mark = this.#task.id;
     return withTrueCopy({ ...volume, has_data: home !== undefined }, { nodeId, mark, oldCopy: markSplit(cause), now });

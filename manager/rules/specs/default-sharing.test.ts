@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { runToCompletion } from '../../../lib/slices.js';
-import { LAST_RELEASE } from '../../../lib/version.js';
 import { MULTI_WRITER_LABEL } from '../../../model/labels.js';
 import { simulateChanges } from '../../services/scheduler/preview.js';
 import { ask } from '../../testing/questions.js';
@@ -120,14 +119,6 @@ test("replicas do not make another service's cache wait for a lost node", async 
   await c.setDown('h1');
   await c.settle(3600_000);
   assert.match(c.shown('cache'), /^running on h[23]/);
-});
-
-test('nothing is decided while a manager of the last release could become the leader', async () => {
-  const c = await VolumeCluster.start();
-  const object = { ...c.view.cluster()!, feature_level: LAST_RELEASE.level };
-  await c.change({ action: 'update', kind: 'cluster', object });
-  await request(c, 'web', replicas(2));
-  assert.equal(listNodes(c, 'web'), 'h1 h2');
 });
 
 test('a second replica of a server is refused on the same files, and asked about on an empty copy', async () => {

@@ -16,7 +16,6 @@ import { isBuiltIn } from '../../../model/volume/built-in.js';
 import { findUntrackedReason } from '../../../model/volume/policy.js';
 import type { ServiceSpec, StackBackupPolicy, Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import { withDatasets } from '../datasets/view.js';
 
 export interface UpgradeCoverage {
   /** Undefined if the service has no stack, if that was removed, or if it has opted out. */
@@ -46,7 +45,7 @@ export function computeUpgradeCoverage(
     [...view.volumes.values()].filter((volume) => holdsConvertibleData(volume, data));
   const isTracked = ({ owner, mount: { source, directory } }: ConvertibleData): boolean =>
     isHostFolder(directory) && source !== ''
-      ? listCoveredFolders(withDatasets(view), stack).some(({ path }) => isWithin(directory.path, path))
+      ? listCoveredFolders(view, stack).some(({ path }) => isWithin(directory.path, path))
       : source === '' || findUntrackedReason(owner, source) === undefined;
   // As after a first image that could not be pulled.
   const isEmpty = (data: ConvertibleData): boolean =>

@@ -3,13 +3,11 @@
  * `Volume` record that names the slot, and the slot's later tasks mount it by its name. So it is placed, moved and
  * backed up like any local volume, and no specification changes. Pure.
  */
-import { ANONYMOUS_VOLUMES_LEVEL } from '../../../model/features/levels.js';
 import { isDesiredToRun, isTerminal } from '../../../model/task/state.js';
 import { allowsAnonymousVolume, keepsAnonymousVolume, wantsAnonymousData } from '../../../model/volume/anonymous.js';
 import type { AnonymousMount } from '../../../proto/gen/swarm/v1/AnonymousMount.js';
 import type { ServiceSpec, SetVolume, Task, Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import { getClusterLevel } from '../objects/levels.js';
 
 type SlotPlace = Partial<Pick<Task, 'slot' | 'node_id'>>;
 
@@ -47,7 +45,7 @@ export function findNewAnonymousVolumes(
   slotTasks: readonly Task[],
 ): Map<Task, AnonymousMount[]> {
   const found = new Map<Task, AnonymousMount[]>();
-  if (!slotTasks.some(hasReportedVolumes) || getClusterLevel(view) < ANONYMOUS_VOLUMES_LEVEL) return found;
+  if (!slotTasks.some(hasReportedVolumes)) return found;
   const claimed = new Set<string>();
   for (const task of listDataHolders(view, slotTasks)) {
     const records = findSlotRecords(view, spec.name, task);

@@ -9,7 +9,6 @@ import { classifyStorage } from '../../../model/directories/storage.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import { withDatasets } from '../datasets/view.js';
 
 /** Returns the services that may be the database of `spec`. `proposed` replace the stored ones of their names. */
 export function listNeighbors(
@@ -35,6 +34,6 @@ export function mayHaveFiles(view: StoreView, data: ConvertibleData): boolean {
   const { directory, expanded } = data.mount;
   if (isHostFolder(directory)) return true;
   if (classifyStorage(expanded).kind === 'shared')
-    return [...withDatasets(view).datasets.byDirectory(formatDirectory(directory))].length > 0;
+    return [...view.datasets.byDirectory(formatDirectory(directory))].length > 0;
   return [...view.volumes.values()].some((volume) => volume.has_data && holdsConvertibleData(volume, data));
 }

@@ -3,7 +3,6 @@
  * has a record for each node on which tasks have it. A record follows its tasks, so that its backups stay in one
  * repository, and a start on an empty folder makes the next one suspect. Pure.
  */
-import { FOLDER_BACKUPS_LEVEL } from '../../../model/features/levels.js';
 import { getHostPathState, pathExists } from '../../../model/host-paths/entries.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { isGlobal } from '../../../model/service/job-runs.js';
@@ -18,8 +17,6 @@ import { makeVolumePolicy } from '../../../proto/blank.js';
 import { isSameMessage, makeVolume } from '../../../proto/objects.js';
 import type { BackupPolicy, Service, Task, Volume } from '../../../proto/types.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
-import { withDatasets } from '../datasets/view.js';
-import { getClusterLevel, getNodeLevel } from '../objects/levels.js';
 import { findFreeId, formatNodeName } from './find.js';
 import { hasHeldBackup } from './retention.js';
 import { withWriteGap } from './write-gap.js';
@@ -37,14 +34,13 @@ interface FolderUser {
  * the stack `preparedStack`, so that it does not make its stack one that needs backups. `now` is an RFC 3339 time.
  */
 export function reconcileFolderRecords(view: StoreView, now: string, preparedStack = ''): StoreChange[] {
-  if (getClusterLevel(view) < FOLDER_BACKUPS_LEVEL) return [];
   const stacks = new Set(
     [...view.services.values()].flatMap(({ spec }) =>
       listMountedFolders(spec.task_template).length > 0 ? (spec.labels[STACK_LABEL] ?? []) : [],
     ),
   );
   const covered = [...stacks].flatMap((stack) =>
-    listCoveredFolders(withDatasets(view), stack).map((folder) => ({ ...folder, stack })),
+    listCoveredFolders(view, stack).map((folder) => ({ ...folder, stack })),
   );
   const foldersByPath = Map.groupBy(covered, ({ path }) => path);
   const recordsByPath = Map.groupBy(view.volumes.values(), ({ host_folder }) => host_folder?.path);
@@ -120,7 +116,7 @@ const isWorthKeeping = ({ backup_status, host_folder }: Volume): boolean =>
 /** Settings must not make a set partial, as they would on a node that cannot read them. */
 function canBackUpSettings(view: StoreView, nodeId: string, path: string): boolean {
   const node = view.nodes.get(nodeId);
-  return node !== undefined && getNodeLevel(node) >= FOLDER_BACKUPS_LEVEL && pathExists(getHostPathState(node, path));
+  return node !== undefined && pathExists(getHostPathState(node, path));
 }
 
 const listMountingTasks = (view: StoreView, { id }: Service, path: string): Task[] =>

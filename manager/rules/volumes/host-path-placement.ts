@@ -29,7 +29,6 @@ import type { MountingTask } from '../../../model/volume/names.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import type { HostPath, Node, Service, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import { withDatasets } from '../datasets/view.js';
 import { isOnLostNode } from '../tasks/task.js';
 
 export interface PathRequirement extends HostBind {
@@ -99,7 +98,7 @@ export class HostPathPlacement {
   readonly #dataBinds: readonly HostBind[];
 
   constructor(view: StoreView, task: MountingTask, service: Service | undefined, binds: readonly HostBind[]) {
-    this.#view = withDatasets(view);
+    this.#view = view;
     this.#service = service;
     this.#dataBinds = binds.filter((bind) => service && mustFollowData(service.spec, bind, task));
     this.requirements = binds.map((bind) => ({

@@ -17,7 +17,6 @@ import { buildSlotTasks } from '../../../model/volume/policy.js';
 import type { RemoveNodeRequest } from '../../../proto/gen/swarm/v1/RemoveNodeRequest.js';
 import type { Node, Service, Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import { withDatasets } from '../datasets/view.js';
 import { holdsData, HostPathPlacement } from './host-path-placement.js';
 
 /**
@@ -80,9 +79,8 @@ function describeFolders(view: StoreView, node: Node): string[] {
     isLocalFolder(node, path) && !successors.some((other) => hasContent(getHostPathState(other, path)));
   const used = [...view.services.values()].flatMap((service) => listNeededFolders(view, service, node));
   // A removed stack may be deployed again.
-  const data = withDatasets(view);
   const unused = node.host_paths.flatMap(({ path }) =>
-    listFolderOwners(data, node, path).some((name) => !view.services.byName(name)) && holdsData(data, node, path)
+    listFolderOwners(view, node, path).some((name) => !view.services.byName(name)) && holdsData(view, node, path)
       ? path
       : [],
   );

@@ -55,7 +55,6 @@ import {
   withSuspectBackup,
   withUnchangedData,
 } from '../../data/backups/repository.js';
-import { withDatasets } from '../../rules/datasets/view.js';
 import { getClusterLevel } from '../../rules/objects/levels.js';
 import { formatNodeName } from '../../rules/volumes/find.js';
 import { reconcileFolderRecords } from '../../rules/volumes/folder-records.js';
@@ -225,7 +224,7 @@ async function startVolumeBackups(execution: StackOperationRun): Promise<BackupS
       return {
         operation: {
           phase: 'copying',
-          set: { ...set, missing_volumes: missing, uncovered: listUncoveredData(withDatasets(view), stack) },
+          set: { ...set, missing_volumes: missing, uncovered: listUncoveredData(view, stack) },
           volumes,
           kept_sets: [...new Set(keptSets.flatMap((kept) => [kept.id, ...kept.base_sets]))],
         },

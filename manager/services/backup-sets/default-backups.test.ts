@@ -6,7 +6,7 @@ import { assertEvery } from '../../../lib/testing/every.js';
 import { findStackBackupPolicy } from '../../../model/stack/backup.js';
 import { findLatestBackupAge } from '../../../model/volume/backup-age.js';
 import { resolveOnLossPolicy } from '../../../model/volume/binding.js';
-import { makeCluster, makeNode, makeService } from '../../../proto/objects.js';
+import { makeCluster, makeService } from '../../../proto/objects.js';
 import { BackupTargetApi } from '../../data/backups/target-requests.js';
 import { DefaultWorld } from './testing/default-world.js';
 import { prepareVirtualTime } from './testing/set-world.js';
@@ -56,7 +56,7 @@ test("a user's first set waits for no check of its repositories, which the next 
 });
 
 test('stacks take their turns at different minutes', () => {
-  const cluster = makeCluster({ id: 'c', feature_level: 24 });
+  const cluster = makeCluster({ id: 'c' });
   const schedules = ['shop', 'blog', 'wiki', 'git', 'mail', 'photos'].map((stack) => {
     const service = makeService({ id: 's', spec: { labels: { 'com.docker.stack.namespace': stack } } });
     return findStackBackupPolicy([service], cluster)?.schedule;
@@ -114,10 +114,6 @@ test('a volume, a stack and the swarm can opt out, and the last release has no d
   await setOff(false);
   await world.pass(2 * MINUTE);
   assert.deepEqual(world.copies(), { h2: ['first'] });
-  assert.equal(
-    findStackBackupPolicy(world.cluster.view.services.byStack('shop'), makeCluster({ id: 'c', feature_level: 23 })),
-    undefined,
-  );
 });
 
 test('an own target replaces them, but their copies stay until it has a backup, and a week at least', async () => {
@@ -272,30 +268,6 @@ test("without restic's image nothing is frozen, and nothing counts as failed", a
   world.nodes.heal();
   await world.pass(7 * HOUR);
   assert.deepEqual([world.status().skip, world.copies()], [null, { h2: ['first'] }]);
-});
-
-test('a node of the last release neither writes nor holds them, until its upgrade', async () => {
-  const world = await DefaultWorld.open({ a: 'h1', b: 'h2' });
-  const setLevel = async (feature_level: number): Promise<void> => {
-    for (const id of ['h2', 'h3']) {
-      const node = world.cluster.view.nodes.get(id)!;
-      await world.cluster.change({
-        action: 'update',
-        kind: 'node',
-        object: makeNode({ ...node, description: { ...node.description, feature_level } }),
-      });
-    }
-  };
-  await setLevel(23);
-  await world.turns('first');
-  assert.deepEqual(
-    [Object.keys(world.copies()), world.status('shop_b').skip?.cause, world.problems()],
-    [['h1'], 'old_node', []],
-  );
-  assertEvery(world.nodes.calls, ({ node }) => node === 'h1');
-  await setLevel(24);
-  await world.pass(17 * MINUTE);
-  assert.deepEqual([world.status().holder_ids, world.status('shop_b').holder_ids], [['h3'], ['h3']]);
 });
 
 test("a user's set of an unchanged stack replaces a repository that has lost files", async () => {

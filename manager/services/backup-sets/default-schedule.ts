@@ -3,13 +3,12 @@ import { MINUTE, parseTime, type Millis } from '../../../lib/clock.js';
 import { hasChanged, listUses, type DataUse } from '../../../model/dataset/use.js';
 import { isHostFolder, resolveDevice } from '../../../model/directories/directory.js';
 import { isWithin } from '../../../model/host-paths/binds.js';
-import { getNodeName } from '../../../model/node/name.js';
 import { isBuiltIn } from '../../../model/volume/built-in.js';
 import { hasTaskData } from '../../../model/volume/host-folder.js';
 import { isSameMessage } from '../../../proto/objects.js';
 import type { BackupStatus, StackBackup, Volume } from '../../../proto/types.js';
-import { isMisplaced, listHolderRequests, supportsDefaultBackups } from '../../data/backups/built-in/holders.js';
-import { findActiveSkip, withSkip } from '../../data/backups/built-in/skips.js';
+import { isMisplaced, listHolderRequests } from '../../data/backups/built-in/holders.js';
+import { findActiveSkip } from '../../data/backups/built-in/skips.js';
 import { withBackupStatus } from '../../data/backups/repository.js';
 import { buildVolumeUpdate } from '../../rules/volumes/operation.js';
 import type { StoreChange, StoreMoment, StoreView } from '../../store/types.js';
@@ -51,23 +50,18 @@ export function computeExtraSetTime(view: StoreView, { id, status, history }: St
 
 /** Whether a scheduled set would leave out all volumes. */
 export const isEverythingSkipped = ({ view, now }: StoreMoment, stack: string): boolean =>
-  listBackupSetVolumes(view, stack).every((volume) => findActiveSkip(withSkipReviewed({ view, now }, volume, now)));
+  listBackupSetVolumes(view, stack).every((volume) => findActiveSkip(withSkipReviewed(volume, now)));
 
 /** Returns the writes that bring the volumes' skips up to date. Those that are due by `retriesUntil` are tried again. */
-export const planSkipReview = (moment: StoreMoment, stack: string, retriesUntil: Millis): StoreChange[] =>
-  listBackupSetVolumes(moment.view, stack).flatMap((volume) => {
-    const next = withSkipReviewed(moment, volume, retriesUntil);
+export const planSkipReview = (view: StoreView, stack: string, retriesUntil: Millis): StoreChange[] =>
+  listBackupSetVolumes(view, stack).flatMap((volume) => {
+    const next = withSkipReviewed(volume, retriesUntil);
     return next === volume ? [] : buildVolumeUpdate(next);
   });
 
-function withSkipReviewed({ view, now }: StoreMoment, volume: Volume, retriesUntil: Millis): Volume {
-  const [node, { skip }] = [view.nodes.get(volume.node_id), volume.backup_status];
+function withSkipReviewed(volume: Volume, retriesUntil: Millis): Volume {
+  const { skip } = volume.backup_status;
   if (!isBuiltIn(volume.policy.backup)) return volume;
-  if (node && !supportsDefaultBackups(node)) {
-    const message = `${volume.name} is on ${getNodeName(node)}, which runs an older version of swarm-ts. Use "swarm upgrade"`;
-    return skip?.message === message ? volume : withSkip(volume, { cause: 'old_node', message }, now);
-  }
-  if (skip?.cause === 'old_node') return withBackupStatus(volume, { skip: null });
   const isDue = skip !== null && parseTime(skip.retry_at) <= retriesUntil;
   return isDue ? withBackupStatus(volume, { skip: { ...skip, retry_at: '' } }) : volume;
 }

@@ -21,7 +21,8 @@ export const lacksRepository = (view: StoreView, { id, policy }: Volume): boolea
 export async function prepareDefaultSet(execution: StackOperationRun): Promise<void> {
   const { view, stack, options, signal } = execution;
   const isScheduled = execution.operation.automatic;
-  const planReview = () => planSkipReview(execution.context, stack, isScheduled ? execution.context.now : Infinity);
+  const planReview = () =>
+    planSkipReview(execution.context.view, stack, isScheduled ? execution.context.now : Infinity);
   if (planReview().length > 0) await execution.advance(() => ({ changes: planReview() }));
   const volumes = listBackupSetVolumes(view, stack);
   await placeRepositories({ ...options, signal }, { stack, volumes, withSets: true, isScheduled });

@@ -19,7 +19,6 @@ import type { HostPathQueryOptions } from '../../data/host-paths/query-nodes.js'
 import { withFreshHostPaths } from '../../data/host-paths/preview.js';
 import { rebindServices } from '../../rules/datasets/changes.js';
 import { findSharingProblems } from '../../rules/datasets/sharing-problems.js';
-import { withDatasets } from '../../rules/datasets/view.js';
 import type { Store, StoreView } from '../../store/types.js';
 import { listStackServices } from '../deploys/stack.js';
 import { askAboutOtherWriters, findFolderEntry } from './restore-folders.js';
@@ -78,9 +77,7 @@ function separatesData(view: StoreView, finding: LeftData, isInSet: (mount: Trac
   const mounts = getServiceMounts(finding.spec);
   const isRestored = (mount: TrackedMount): boolean => isInSet(mount) || mounts.isReproducible(mount);
   const hasPresentData = (mount: TrackedMount): boolean =>
-    listDirectoryUses(withDatasets(view), mount).some(
-      (use) => !use.is_cache && (hasChanged(use) || mounts.holdsData(use)),
-    );
+    listDirectoryUses(view, mount).some((use) => !use.is_cache && (hasChanged(use) || mounts.holdsData(use)));
   if (!getConsentCode(view, finding) || (finding.kind !== 'unmounted' && isRestored(finding.mount))) return false;
   return mounts.writable.some((mount) => !isRestored(mount) && hasPresentData(mount));
 }

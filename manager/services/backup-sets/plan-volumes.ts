@@ -16,7 +16,6 @@ import { type MountingTask } from '../../../model/volume/names.js';
 import { buildSlotTasks } from '../../../model/volume/policy.js';
 import { makeVolume } from '../../../proto/objects.js';
 import type { Node, Service, SetVolume, Task, Volume } from '../../../proto/types.js';
-import { explainOutdatedNode } from '../../data/backups/host-folders.js';
 import { pickBestNode } from '../../data/backups/nodes.js';
 import { findFreeId, formatNodeName } from '../../rules/volumes/find.js';
 import type { StoreView } from '../../store/types.js';
@@ -82,11 +81,7 @@ export function placeRestoredVolumes(
       );
     // A node's own settings serve as well as those of another.
     const refusesData = (node: Node): boolean =>
-      members.some(
-        (member) =>
-          explainOutdatedNode(member.source, node) !== undefined ||
-          (member.source.host_folder?.is_written !== false && hasNamesake(member, node)),
-      );
+      members.some((member) => member.source.host_folder?.is_written !== false && hasNamesake(member, node));
     /**
      * The replicated data stores, such as etcd, to which these services belong. Their members (`peers`) should get
      * different nodes.

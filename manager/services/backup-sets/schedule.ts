@@ -94,7 +94,7 @@ function decideDefaultBackup(
   const turn = isPaused ? '' : last_turn || last_good_at;
   if (turn !== last_turn) return { changes: [writeStackRecord(view, withBackupStatus(record, { last_turn: turn }))] };
   if (isPaused) return {};
-  const reviews = planSkipReview(context, record.id, -Infinity);
+  const reviews = planSkipReview(context.view, record.id, -Infinity);
   const status = withStackSkip(view, record.id, record.status);
   if (reviews.length > 0 || status !== record.status)
     return { changes: [...reviews, writeStackRecord(view, { ...record, status })] };

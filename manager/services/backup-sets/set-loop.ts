@@ -16,7 +16,6 @@ import { getStackActivity } from '../../../model/volume/activity.js';
 import { isBuiltIn } from '../../../model/volume/built-in.js';
 import type { Node, Volume } from '../../../proto/types.js';
 import { KeyedLoop } from '../../loops/keyed-loop.js';
-import { getNodeLevel } from '../../rules/objects/levels.js';
 import type { StoreView } from '../../store/types.js';
 import type { StoreEventHandlers } from '../../store/watches.js';
 import { generateOperationId } from './record.js';
@@ -30,7 +29,7 @@ const REQUEUE_DELAY: Millis = 500;
 /** What decides whether a default backup is due before its turn. */
 const describePlace = ({ node_id, generation, has_data, missing, stacks, backup_status }: Volume): string =>
   [node_id, generation, has_data, missing, backup_status.skip?.message, ...stacks].join();
-const describeHolder = (node: Node): string => [node.status.state, node.spec.availability, getNodeLevel(node)].join();
+const describeHolder = (node: Node): string => [node.status.state, node.spec.availability].join();
 
 /** The loop's keys are stack names. */
 export class BackupSetLoop extends KeyedLoop<BackupSetOptions> {

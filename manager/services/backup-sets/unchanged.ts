@@ -5,7 +5,6 @@ import { listUncoveredData } from '../../../model/stack/folder-coverage.js';
 import { getBackupMethod } from '../../../model/volume/methods/table.js';
 import type { SetVolume } from '../../../proto/types.js';
 import { listCurrentRepositories } from '../../data/backups/built-in/records.js';
-import { withDatasets } from '../../rules/datasets/view.js';
 import { listDesiredFolders } from '../../rules/objects/folder-versions.js';
 import type { StoreView } from '../../store/types.js';
 import { listStackServices } from '../deploys/stack.js';
@@ -33,7 +32,7 @@ export function computeSetContentId(
     volumes.map(({ id, node }) => [id, node]),
     listDesiredFolders(view, stack),
     warnings,
-    ...listUncoveredData(withDatasets(view), stack).map(({ id }) => id),
+    ...listUncoveredData(view, stack).map(({ id }) => id),
     ...missing.map(({ id }) => ['missing', id]),
     ...listCurrentRepositories(view, formatBackupSetRepositoryId(stack))
       .map(({ id }) => id)

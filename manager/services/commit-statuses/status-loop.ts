@@ -1,13 +1,11 @@
 /** The leader's loop that queues and posts the statuses of commits. Its keys are stacks. */
 import type { Millis } from '../../../lib/clock.js';
-import { COMMIT_STATUSES_LEVEL } from '../../../model/features/levels.js';
 import { findWebAddress } from '../../../model/follow/web-address.js';
 import type { CommitStatus } from '../../../proto/gen/swarm/v1/CommitStatus.js';
 import type { CommitStatusQueue } from '../../../proto/gen/swarm/v1/CommitStatusQueue.js';
 import { isSameMessage } from '../../../proto/objects.js';
 import type { StackFollow } from '../../../proto/types.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
-import { getClusterLevel } from '../../rules/objects/levels.js';
 import type { StoreEventHandlers } from '../../store/watches.js';
 import { updateFollow } from '../follows/record.js';
 import type { PostCommitStatus } from './poster.js';
@@ -60,12 +58,10 @@ export class CommitStatusLoop extends KeyedLoop<Options> {
         this.#addFinalPosts(event.old);
       this.enqueue(object.id);
     },
-    cluster: () => this.enqueueAll(),
   };
 
   protected async reconcile(stack: string): Promise<void> {
     const { store, clock, confirmLead } = this.options;
-    if (getClusterLevel(store.view) < COMMIT_STATUSES_LEVEL) return;
     await this.#updateQueue(stack, (follow) => planQueue(follow, clock.now()));
     if (!this.#findDuePost(stack)) return;
     // A former leader's status would replace a later one.

@@ -20,7 +20,6 @@ import { getCodec } from '../../../proto/messages.js';
 import { isSameMessage } from '../../../proto/objects.js';
 import type { BackupSet, StackDefinition, StackRevision } from '../../../proto/types.js';
 import { listDesiredFolderVersions } from '../../rules/objects/folder-versions.js';
-import { getClusterLevel } from '../../rules/objects/levels.js';
 import { readStackVariables, toVariableValue } from '../../rules/objects/variables.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 import { writeRevision } from './revision.js';
@@ -101,8 +100,7 @@ export function planSources(
   { stack, id, sources: requested, files }: DeployStackRequest,
   inherited: DeploySources | null,
 ): SourcesToStore {
-  const level = getClusterLevel(view);
-  const sources = toStorableSources(requested ? { ...requested, definition_id: '' } : inherited, level);
+  const sources = toStorableSources(requested ? { ...requested, definition_id: '' } : inherited);
   if (!requested || !sources || !files || !fitsStackFilesLimit(files)) return { sources };
   const current = findCurrentDefinition(view, stack);
   if (current && isSameMessage(current.files, files)) return { sources: { ...sources, definition_id: current.id } };

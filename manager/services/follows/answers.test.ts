@@ -245,21 +245,3 @@ test('the verdict has the warnings of a commit, and tells that it was rolled bac
   await rollBack(follows, 'warns', 2);
   assert.equal(listVerdicts(follows)[0], 'warns live_with_warnings');
 });
-
-test('while a manager of the last release votes, commits are deployed without the new records', async () => {
-  const follows = await FollowWorld.start();
-  const { world } = follows;
-  const cluster = world.store.view.cluster() ?? assert.fail();
-  await world.write({ action: 'update', kind: 'cluster', object: { ...cluster, feature_level: 23 } });
-  await follows.follow();
-  await follows.push('slow', 'preparing');
-  await follows.push('warns', 'deployed');
-  await setStopped(follows, true);
-  await pushAndPass(follows, 'v2');
-  const { waiting, earlier, attempt, pause, retry_after_revision, version } = follows.record;
-  assert.deepEqual([waiting, earlier, attempt?.warnings, pause?.stopped_services], [null, [], [], []]);
-  await world.pass(3 * MINUTE);
-  assert.deepEqual([retry_after_revision, follows.record.version], [0, version]);
-  await setStopped(follows, false);
-  await follows.awaitState('deployed');
-});

@@ -1,16 +1,12 @@
 /** Keeps a commit from rolling out again what has already failed, such as a commit to another folder. Pure. */
 import { swarmError } from '../../../lib/errors.js';
-import { COMMIT_VERDICTS_LEVEL } from '../../../model/features/levels.js';
 import { hasRevisionFailed, isSameStack, listRevisionsSinceRemoval } from '../../../model/revision/stack-history.js';
 import { isSameMessage } from '../../../proto/objects.js';
 import type { StackFollow, StackRevision } from '../../../proto/types.js';
-import { getClusterLevel } from '../../rules/objects/levels.js';
 import type { StoreView } from '../../store/types.js';
 
 /** Throws FOLLOW_RELEASE_FAILED if the last finished revision with the same content has failed. */
 export function checkReleaseIsNew(view: StoreView, follow: StackFollow, requested: StackRevision): void {
-  // Until then, a user's request for another try cannot be stored.
-  if (getClusterLevel(view) < COMMIT_VERDICTS_LEVEL) return;
   const last = listRevisionsSinceRemoval(view.stackRevisions.byStack(follow.id))
     .filter(({ cause, state }) => state === 'succeeded' || (state === 'failed' && cause === 'deployed'))
     .findLast((revision) => hasSameContent(revision, requested));

@@ -1,27 +1,18 @@
 /** The changes that users and the leader make to the record of a followed stack. Pure. */
 import { formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
-import { COMMIT_VERDICTS_LEVEL } from '../../../model/features/levels.js';
 import { isSameMessage } from '../../../proto/objects.js';
 import type { FollowAttempt, FollowPause, StackFollow } from '../../../proto/types.js';
-import { getClusterLevel } from '../../rules/objects/levels.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 
 export const updateFollow = (object: StackFollow): StoreChange => ({ action: 'update', kind: 'stack_follow', object });
 
-/** Returns the write of a new or changed record, without what a manager of 0.24.0 would drop. */
+/** Returns the write of a new or changed record. */
 export function planFollowUpdate(view: StoreView, follow: StackFollow): StoreChange[] {
-  const object = getClusterLevel(view) < COMMIT_VERDICTS_LEVEL ? withoutVerdictFields(follow) : follow;
   const stored = view.stackFollows.get(follow.id);
-  if (!stored) return [{ action: 'create', kind: 'stack_follow', object }];
-  return isSameMessage(object, stored) ? [] : [updateFollow(object)];
+  if (!stored) return [{ action: 'create', kind: 'stack_follow', object: follow }];
+  return isSameMessage(follow, stored) ? [] : [updateFollow(follow)];
 }
-
-const withoutVerdictFields = ({ attempt, pause, ...follow }: StackFollow): StackFollow => ({
-  ...{ ...follow, waiting: null, earlier: [], retry_after_revision: 0 },
-  attempt: attempt && { ...attempt, missing_consents: [], warnings: [], is_rolled_back: false, superseded_builds: 0 },
-  pause: pause && { ...pause, stopped_services: [] },
-});
 
 export const getRecoveryEpoch = (view: StoreView): string => view.cluster()?.recovered_at ?? '';
 

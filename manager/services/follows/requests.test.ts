@@ -9,9 +9,9 @@ import { storeWith } from '../../testing/store.js';
 import { FollowApi } from './requests.js';
 import type { SshKeyTools } from './runner.js';
 
-async function createFollow(feature_level: number) {
+async function createFollow() {
   const clock = new SimClock();
-  const object = makeCluster({ id: 'c', feature_level });
+  const object = makeCluster({ id: 'c' });
   const store = await storeWith(clock, [{ action: 'create', kind: 'cluster', object }]);
   let keys = 0;
   const sshKeys: SshKeyTools = {
@@ -19,22 +19,11 @@ async function createFollow(feature_level: number) {
     scanHostKeys: () => Promise.resolve(['ssh-rsa AAAA']),
   };
   const api = new FollowApi({ store, clock, sshKeys });
-  return (url: string, interval = 0) =>
-    api.follow(whole('followStack', { stack: 'shop', spec: { url, interval } }), ANA);
+  return (url: string) => api.follow(whole('followStack', { stack: 'shop', spec: { url } }), ANA);
 }
 
-test('no adaptive interval is stored while a manager may lead that would poll without a pause', async () => {
-  const url = 'git@example.com:shop.git';
-  const [mixed, upgraded] = [await createFollow(23), await createFollow(24)];
-  const follows = [await mixed(url), await mixed(url, 5e9), await upgraded(url), await upgraded(url, 60e9)];
-  assert.deepEqual(
-    follows.map(({ spec }) => spec.interval),
-    [60e9, 5e9, 0, 60e9],
-  );
-});
-
 test('Azure DevOps gets an RSA key, also in place of another, and Bitbucket the name that its tokens need', async () => {
-  const follow = await createFollow(24);
+  const follow = await createFollow();
   const keys: string[] = [];
   for (const url of [
     'git@example.com:shop.git',

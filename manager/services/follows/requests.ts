@@ -5,7 +5,6 @@ import { swarmError } from '../../../lib/errors.js';
 import { compareNaturally } from '../../../lib/human.js';
 import { limits } from '../../../lib/limits.js';
 import type { ClusterCall } from '../../../model/cluster-api.js';
-import { ADAPTIVE_POLLS_LEVEL } from '../../../model/features/levels.js';
 import {
   chooseDeployKeyType,
   computeKeyFingerprint,
@@ -13,7 +12,7 @@ import {
   parseGitRemote,
   type GitRemote,
 } from '../../../model/follow/remote.js';
-import { FORMER_DEFAULT_INTERVAL, normalizeFollowSpec } from '../../../model/follow/spec.js';
+import { normalizeFollowSpec } from '../../../model/follow/spec.js';
 import { isAttemptInProgress } from '../../../model/follow/state.js';
 import { findWebAddress } from '../../../model/follow/web-address.js';
 import { validateStackName } from '../../../model/stack/name.js';
@@ -21,7 +20,6 @@ import { makeStackFollow } from '../../../proto/follow-objects.js';
 import type { ControlStackFollowRequest } from '../../../proto/gen/swarm/v1/ControlStackFollowRequest.js';
 import type { FollowStackRequest } from '../../../proto/gen/swarm/v1/FollowStackRequest.js';
 import type { StackFollow } from '../../../proto/types.js';
-import { getClusterLevel } from '../../rules/objects/levels.js';
 import { redactStackFollow } from '../../rules/objects/redact.js';
 import { resolveNode } from '../../rules/objects/resolve.js';
 import { readStackVariables } from '../../rules/objects/variables.js';
@@ -67,11 +65,9 @@ export class FollowApi {
   async follow(request: FollowStackRequest, { signal }: ClusterCall): Promise<StackFollow> {
     const { store, clock } = this.#options;
     const id = validateStackName(request.stack);
-    const resolved = await this.#resolveSettings(request, signal);
+    const settings = await this.#resolveSettings(request, signal);
     const build = (view: StoreView): StackFollow => {
       const stored = view.stackFollows.get(id);
-      const fallback = getClusterLevel(view) < ADAPTIVE_POLLS_LEVEL ? FORMER_DEFAULT_INTERVAL : 0;
-      const settings = { ...resolved, spec: { ...resolved.spec, interval: resolved.spec.interval || fallback } };
       if (stored) return withRetry(view, { ...withAttemptCancelled(stored, clock.now()), ...settings, approval: null });
       checkCount('followed stacks', [...view.stackFollows.values(), id], limits.followed_stacks_max);
       return withRetry(view, makeStackFollow({ id, ...settings, epoch: getRecoveryEpoch(view) }));

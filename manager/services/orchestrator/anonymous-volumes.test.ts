@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { CACHE_LABEL, STACK_LABEL } from '../../../model/labels.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
-import { makeNode, makeTask } from '../../../proto/objects.js';
+import { makeTask } from '../../../proto/objects.js';
 import type { Task, TaskState } from '../../../proto/types.js';
 import { planMove } from '../../rules/placement/move-plan.js';
 import { buildVolumeUpdate } from '../../rules/volumes/operation.js';
@@ -131,12 +131,8 @@ test('anonymous volumes: each replica, and each node of a global service, keeps 
   }
 });
 
-test('anonymous volumes: the task follows a move, but not to a node of 0.24.0', async () => {
+test('anonymous volumes: the task follows a move', async () => {
   const c = await startWithData();
-  const node = c.view.nodes.get('h3');
-  const object = makeNode({ ...node, description: { ...node?.description, feature_level: 23 } });
-  await c.change({ action: 'update', kind: 'node', object });
-  assert.throws(() => planMove(c.view, c.volume(A), 'h3'), /too old/);
   assert.equal(planMove(c.view, c.volume(A), '').nodeId, 'h2');
   await c.begin('move', A);
   await c.hold(A);
@@ -157,16 +153,4 @@ test('anonymous volumes: backup sets include them, and a restored one takes the 
   await c.deploy('db', covered);
   await c.settle(60_000);
   assert.deepEqual([describeTasks(c), c.volume(A).in_use], [[`running h2 ${B}`], false]);
-});
-
-test('anonymous volumes: a report waits until all managers know such records', async () => {
-  const c = await start();
-  const setLevel = (feature_level: number): Promise<void> =>
-    c.change({ action: 'update', kind: 'cluster', object: { ...c.view.cluster()!, feature_level } });
-  await setLevel(23);
-  await report(c, c.task('db'), A);
-  assert.deepEqual(describeTasks(c), ['running h1']);
-  await setLevel(24);
-  await c.settle(1000);
-  assert.deepEqual(describeTasks(c), [`running h1 ${A}`]);
 });

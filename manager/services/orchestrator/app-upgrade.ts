@@ -1,9 +1,7 @@
 /** The orchestrator's part of an app upgrade: it waits for the gate, and records the first start of the new image. */
 import { describeGateWait } from '../../../model/app-upgrade/rehearsal.js';
 import { findCurrentAppUpgrade, isServiceHeldAtGate } from '../../../model/app-upgrade/state.js';
-import { CONCURRENT_IMAGES_LEVEL } from '../../../model/features/levels.js';
 import type { Service } from '../../../proto/types.js';
-import { getClusterLevel } from '../../rules/objects/levels.js';
 import type { ReconcilePlan, StartBlocker } from '../../rules/tasks/plan.js';
 import { judgeUpgradeStart, listConcurrentImages } from '../../rules/tasks/upgrade-start.js';
 
@@ -25,7 +23,7 @@ export function recordUpgradeStart(plan: ReconcilePlan, service: Service): boole
   if (!upgrade || isServiceHeldAtGate(service)) return false;
   if (!upgrade.has_started) plan.watchesOwnTasks = true;
   if (upgrade.concurrent_images.length > 0 || judgeUpgradeStart(view, service) !== 'started') return false;
-  const concurrent_images = getClusterLevel(view) < CONCURRENT_IMAGES_LEVEL ? [] : listConcurrentImages(view, service);
+  const concurrent_images = listConcurrentImages(view, service);
   if (upgrade.has_started && concurrent_images.length === 0) return false;
   const app_upgrade = { ...upgrade, has_started: true, concurrent_images };
   plan.updateService({ ...service, app_upgrade, former_app_upgrade: null });

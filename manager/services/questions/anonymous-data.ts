@@ -1,10 +1,9 @@
 /**
- * Asks before a change leaves the data of anonymous volumes behind: another mount takes their path, their service gets
- * another name, or their node runs 0.24.0, and so reports no volume for a slot to keep.
+ * Asks before a change leaves the data of anonymous volumes behind: another mount takes their path, or their service
+ * gets another name.
  */
 import { formatShortList } from '../../../lib/short-list.js';
 import { hasBuiltImage, haveSameCommand, haveSameImage } from '../../../model/directories/programs.js';
-import { ANONYMOUS_VOLUMES_LEVEL } from '../../../model/features/levels.js';
 import { getNodeName } from '../../../model/node/name.js';
 import type { ChangeProposal } from '../../../model/questions/proposal.js';
 import { createQuestion, type Question } from '../../../model/questions/question.js';
@@ -25,7 +24,6 @@ import { hasLocalData, listAllowedNodes, mayHaveBeenFilled } from '../../../mode
 import type { AnonymousVolume } from '../../../proto/gen/swarm/v1/AnonymousVolume.js';
 import { isSameMessage } from '../../../proto/objects.js';
 import type { ServiceSpec } from '../../../proto/types.js';
-import { getClusterLevel, getNodeLevel } from '../../rules/objects/levels.js';
 import { withStoredIds } from '../../rules/validate/against-stored.js';
 import type { StoreView } from '../../store/types.js';
 import type { QuestionRule } from './context.js';
@@ -67,7 +65,7 @@ export const findLeftAnonymousData: QuestionRule = async (proposal, { view, clus
     // A new service may bring data of its own, or mount the anonymous volume by its name.
     const isUpdate = view.services.byName(spec.name) !== undefined;
     const written = [...reported, ...kept]
-      .filter(({ node_id, target }) => !keepsVolume(replacement, target) || !reportsVolumes(view, node_id))
+      .filter(({ target }) => !keepsVolume(replacement, target))
       .filter(({ node_id }) => !keptNodes.some(({ id }) => id === node_id))
       .filter(
         ({ target }) => isUpdate || ![...view.volumes.byName(findNamedVolume(spec, target))].some(mayHaveBeenFilled),
@@ -137,11 +135,6 @@ const findNamedVolume = ({ task_template }: ServiceSpec, target: string): string
     (mount) => mount.type === 'volume' && normalizeMountTarget(mount.target) === target,
   )?.source ?? '';
 
-function reportsVolumes(view: StoreView, nodeId: string): boolean {
-  const node = view.nodes.get(nodeId);
-  return !node || Math.min(getClusterLevel(view), getNodeLevel(node)) >= ANONYMOUS_VOLUMES_LEVEL;
-}
-
 /** Redis with neither a named volume nor an append-only file is a cache, although it saves a snapshot now and then. */
 function isDispensable(spec: ServiceSpec, target: string): boolean {
   const { container_spec: container } = spec.task_template;
@@ -151,8 +144,12 @@ function isDispensable(spec: ServiceSpec, target: string): boolean {
   return isCacheVolume(spec, target) || (!isNamed && findMemoryStore(container, target)?.isRedis === true);
 }
 
-function askAboutData(view: StoreView, replacement: Replacement, target: string, copies: WrittenVolume[]): Question {
-  const { spec, former } = replacement;
+function askAboutData(
+  view: StoreView,
+  { spec, former }: Replacement,
+  target: string,
+  copies: WrittenVolume[],
+): Question {
   const getHost = ({ node_id }: WrittenVolume): string => {
     const node = view.nodes.get(node_id);
     return node ? getNodeName(node) : node_id;
@@ -162,13 +159,10 @@ function askAboutData(view: StoreView, replacement: Replacement, target: string,
   const copy = `"swarm volume cp ${getHost(largest)}:${largest.name} ${getHost(largest)}:${named || 'NAME'}"`;
   const bytes = copies.reduce((sum, { written_bytes }) => sum + written_bytes, 0);
   const period = view.volumes.get(largest.name) ? '' : ` for ${RETENTION_DAYS_TEXT}`;
-  const copyAdvice = named
+  const remedy = named
     ? `To take it along, first stop the service and run ${copy}`
     : `To take it along, first stop the service, run ${copy}, and mount that volume there. ${formatCacheAdvice([target])}`;
   const owner = former.name === spec.name ? '' : ` of ${former.name}`;
-  const remedy = keepsVolume(replacement, target)
-    ? 'To keep it, first run "swarm upgrade", so that its node and all managers have this version'
-    : copyAdvice;
   return createQuestion(
     'ANONYMOUS_DATA',
     [spec.name],

@@ -20,35 +20,22 @@ const running = (container_spec: ContainerSpecInput, more: SpecOverrides = {}): 
   ...more,
 });
 
-test('written anonymous volumes: a change that replaces a task on a node of 0.24.0 asks, unless they are caches', async () => {
+test('written anonymous volumes: a mount that takes their path asks, unless they are caches', async () => {
   const written: AnonymousVolume = {
     ...{ name: 'abc', node_id: 'h1', service: 'db', slot: 'db.1', target: '/data', kept_until: '' },
     ...{ is_written: true, written_bytes: 2048 },
   };
   const update = async (old: ContainerSpecInput, next: SpecOverrides, volume = written): Promise<string> => {
     const cluster = await start({ db: running(old) });
-    const node = cluster.view.nodes.get('h1');
-    const object = makeNode({ ...node, description: { ...node?.description, feature_level: 23 } });
-    await cluster.change({ action: 'update', kind: 'node', object });
     return ask(cluster, { db: next }, { anonymous: [volume] });
   };
-  const [app, next] = [{ image: 'app:1' }, { image: 'app:2' }];
-  assert.match(await update(app, running(next)), /^ANONYMOUS_DATA db: .* data \(2 ?KiB\) .* stays on h1 for 7 days/);
-  assert.match(await update(app, { task_template: { container_spec: app, force_update: 1 } }), /^ANONYMOUS_DATA/);
-  assert.match(await update(app, running(next)), /To keep it, first run "swarm upgrade"/);
-  const mounts = [{ type: 'volume', source: 'shop_data', target: '/data' } as const];
-  assert.match(await update(app, running({ ...app, mounts })), /"swarm volume cp h1:abc h1:shop_data"$/);
-  assert.equal(await update(app, running(next), { ...written, is_written: false }), '');
-  assert.equal(await update(app, running(next, { labels: { 'swarm.cache-volumes': '/data' } })), '');
-  assert.equal(await update(app, running(app, { labels: { team: 'a' } })), '');
-  const placed = (node: string) => ({
-    task_template: { container_spec: app, placement: { constraints: [`node.hostname==${node}`] } },
-  });
-  assert.equal(await update(app, placed('h1')), '');
-  assert.match(await update(app, placed('h2')), /^ANONYMOUS_DATA/);
-  assert.equal(await update({ image: 'redis:7' }, running({ image: 'redis:8' })), '');
-  const durable = running({ image: 'redis:8', args: ['--appendonly', 'yes'] });
-  assert.match(await update({ image: 'redis:7' }, durable), /^ANONYMOUS_DATA/);
+  const app = { image: 'app:1' };
+  const mounted = { ...app, mounts: [{ type: 'volume', source: 'shop_data', target: '/data' } as const] };
+  assert.match(await update(app, running(mounted)), /^ANONYMOUS_DATA db: .* data \(2 ?KiB\) .* stays on h1 for 7 days/);
+  assert.match(await update(app, running(mounted)), /"swarm volume cp h1:abc h1:shop_data"$/);
+  assert.equal(await update(app, running(mounted), { ...written, is_written: false }), '');
+  assert.equal(await update(app, running(mounted, { labels: { 'swarm.cache-volumes': '/data' } })), '');
+  assert.equal(await update(app, { task_template: { container_spec: app, force_update: 1 } }), '');
 });
 
 const inStack = (stack: string, source = `${stack}_data`, read_only = false): SpecOverrides => {

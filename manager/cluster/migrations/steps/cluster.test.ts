@@ -3,9 +3,9 @@ import { test } from 'node:test';
 import { makeCluster } from '../../../../proto/objects.js';
 import { migrateObjects } from '../testing/migrate.js';
 
-test('migrations: the defaults of a cluster change only at level 24, and a chosen on_loss stays', async () => {
+test('migrations: the defaults of a cluster become those of a new one, and a chosen on_loss stays', async () => {
   for (const [feature_level, on_loss, expected] of [
-    [23, 'inherit', ['0.17', 'inherit']],
+    [23, 'inherit', ['0.24', 'wait']],
     [24, 'inherit', ['0.24', 'wait']],
     [24, 'empty', ['0.24', 'empty']],
   ] as const) {

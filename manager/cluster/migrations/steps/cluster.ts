@@ -12,7 +12,6 @@ import { planRewrites, type Migration } from '../migration.js';
  */
 export const CLUSTER_DEFAULTS: Migration = {
   name: 'the defaults of the cluster',
-  level: 24,
   plan: planRewrites({
     cluster: (cluster) => {
       const on_loss = cluster.spec.on_loss === 'inherit' ? 'wait' : cluster.spec.on_loss;

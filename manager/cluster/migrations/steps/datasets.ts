@@ -1,5 +1,4 @@
 import { listEarlierFolderWriters } from '../../../../model/dataset/reports.js';
-import { DATASETS_LEVEL } from '../../../../model/features/levels.js';
 import { observeServices } from '../../../rules/datasets/view.js';
 import { observeImages } from '../../../rules/tasks/image-history.js';
 import type { Migration } from '../migration.js';
@@ -10,7 +9,6 @@ import type { Migration } from '../migration.js';
  */
 export const DATASETS: Migration = {
   name: 'datasets',
-  level: DATASETS_LEVEL,
   plan: {
     service: (service, view) => {
       const datasets = [...observeServices(view, [service.spec.name]), ...observeImages(view, service.spec.name)];

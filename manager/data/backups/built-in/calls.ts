@@ -14,7 +14,6 @@ import type { CallNode, NodeCallOptions } from '../../../access/tunnels/node-cal
 import { formatNodeName } from '../../../rules/volumes/find.js';
 import type { Store } from '../../../store/types.js';
 import { isNodeUp } from '../nodes.js';
-import { supportsDefaultBackups } from './holders.js';
 import { buildSubjectWrites, hasLastGoodBackup, isHeld, isHolderUp, NO_SUBJECT, toDiscarded } from './records.js';
 import { isBuiltInRepository, listUnknownFolders, toHeldRepository } from './target.js';
 
@@ -83,20 +82,11 @@ const isForBuiltInTarget = (request: NodeCallRequest<NodeCallName>): boolean =>
     ? isBuiltInRepository(request.repository)
     : 'target' in request && request.target.name === BUILT_IN_TARGET;
 
-/** Throws HOLDER_AWAY for a node that would not know what to do with the request. */
-function send<Name extends NodeCallName>(
-  { store: { view }, callNode, nodeId, options }: BuiltInCall,
+const send = <Name extends NodeCallName>(
+  { callNode, nodeId, options }: BuiltInCall,
   name: Name,
   request: NodeCallRequest<Name>,
-): Promise<NodeCallResult<Name>> {
-  const node = view.nodes.get(nodeId);
-  if (!node || supportsDefaultBackups(node)) return callNode(nodeId, name, request, options);
-  const nodeName = formatNodeName(view, nodeId);
-  throw swarmError('HOLDER_AWAY', {
-    node: 'the nodes',
-    detail: `${nodeName} runs an older version of swarm-ts. Use "swarm upgrade"`,
-  });
-}
+): Promise<NodeCallResult<Name>> => callNode(nodeId, name, request, options);
 
 /** Returns those with backups, the current ones first, and the damaged ones last. */
 function listRecords({ store: { view } }: BuiltInCall, { clusterId, volumeId }: ResticRepository): HeldRepository[] {

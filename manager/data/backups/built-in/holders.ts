@@ -1,9 +1,7 @@
 /** Chooses the nodes that hold the repositories of a volume, or of a stack's sets. Pure. */
-import { DEFAULT_BACKUPS_LEVEL } from '../../../../model/features/levels.js';
 import { formatBackupSetRepositoryId } from '../../../../model/stack/backup.js';
 import { isBuiltIn } from '../../../../model/volume/built-in.js';
 import type { Node, Volume } from '../../../../proto/types.js';
-import { getNodeLevel } from '../../../rules/objects/levels.js';
 import { createLabelReaders, type LabelReader } from '../../../rules/placement/spread-labels.js';
 import type { StoreView } from '../../../store/types.js';
 import { pickBestNode } from '../nodes.js';
@@ -31,8 +29,6 @@ export interface HolderRequest {
 /** The bytes that backups may still add on each node that can be chosen, by its id. */
 export type HolderRooms = ReadonlyMap<string, number>;
 
-export const supportsDefaultBackups = (node: Node): boolean => getNodeLevel(node) >= DEFAULT_BACKUPS_LEVEL;
-
 /**
  * Returns the requests of the volumes that can be backed up now, and with `withSets` that of the stack's sets. The
  * repository of a volume whose node is away stays where it is.
@@ -53,7 +49,7 @@ export function listHolderRequests(
   };
   const ofVolumes = volumes.flatMap(({ id, node_id, policy, backup_status: { last_bytes, skip } }) => {
     const node = view.nodes.get(node_id);
-    if (!isBuiltIn(policy.backup) || node?.status.state !== 'ready' || !supportsDefaultBackups(node)) return [];
+    if (!isBuiltIn(policy.backup) || node?.status.state !== 'ready') return [];
     // restic compresses.
     const size = { minBytes: Math.max(1, last_bytes / 2), isOutgrown: skip?.cause === 'no_room' };
     return { ...common, ...size, subject: id, dataNodes: [node], needsSpare: false };
@@ -120,9 +116,7 @@ const rankIndependence = ({ dataNodes, labelReaders, stackNodeIds }: HolderReque
 
 /** Returns the ready nodes that are most worth asking for their room. The data's own is the last resort. */
 export function listHolderCandidates(view: StoreView, request: HolderRequest, count: number): string[] {
-  const ready = [...view.nodes.values()].filter(
-    (node) => node.status.state === 'ready' && supportsDefaultBackups(node),
-  );
+  const ready = [...view.nodes.values()].filter((node) => node.status.state === 'ready');
   const countBytes = ({ id }: Node): number =>
     view.heldRepositories.byNode(id).reduce((sum, { bytes }) => sum + bytes + 1, 0);
   const rank = (node: Node): number[] => [
@@ -141,9 +135,7 @@ export function listHolderCandidates(view: StoreView, request: HolderRequest, co
 /** Whether other holders would be chosen if all nodes had room. A holder that is down may only be rebooting. */
 export function isMisplaced(view: StoreView, request: HolderRequest): boolean {
   const current = listCurrentHolders(view, request.subject);
-  const nodes = [...view.nodes.values()].filter(
-    (node) => supportsDefaultBackups(node) && (node.status.state === 'ready' || current.includes(node.id)),
-  );
+  const nodes = [...view.nodes.values()].filter((node) => node.status.state === 'ready' || current.includes(node.id));
   const rooms = new Map(nodes.map(({ id }) => [id, Number.MAX_SAFE_INTEGER]));
   return chooseHolders(view, request, rooms).join() !== current.join();
 }

@@ -12,7 +12,6 @@ import type { StoreEventHandlers } from '../../../store/watches.js';
 import { isNodeUp } from '../nodes.js';
 import { mayAdopt } from './adoption.js';
 import { giveWay } from './give-way.js';
-import { supportsDefaultBackups } from './holders.js';
 import { findLaterBackups } from './identify.js';
 import type { HolderCaller } from './list.js';
 import { measureHolder } from './measure.js';
@@ -115,7 +114,7 @@ export class HolderLoop extends KeyedLoop<HolderLoopOptions> {
   #mayHaveFolders(nodeId: string): boolean {
     const { view } = this.options.store;
     const node = view.nodes.get(nodeId);
-    if (!node || !supportsDefaultBackups(node)) return false;
+    if (!node) return false;
     if (this.#mayLackRecords && !this.#measuredAt.has(nodeId)) return true;
     return Iterator.from(view.heldRepositories.values()).some((record) => mayAdopt(view, node, record));
   }

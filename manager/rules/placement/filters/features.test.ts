@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { must } from '../../../../lib/assert.js';
 import { FeatureDetector } from '../../../../model/features/features.js';
-import { SHARES_LEVEL } from '../../../../model/features/levels.js';
 import { makeNode, makeTask } from '../../../../proto/objects.js';
 import { NodeInfo } from '../node-info.js';
 import { createFeatureLevelFilter } from './features.js';
@@ -28,13 +27,4 @@ test('features filter: a task goes only to nodes that know all its features', ()
     'its swarmd is too old for sctp: it has feature level 1, and needs level 2',
   ]);
   assert.equal(demand.explain(2), 'swarmd too old for sctp on 2 nodes');
-});
-
-test('features filter: a confined task that uses its host avoids the nodes that would reject it', () => {
-  const spec = { networks: [{ target: 'none' }], container_spec: { mounts: [{ source: '/etc/localtime' }] } };
-  const confinement = { holder: 'ci', shares: ['path:/srv'] };
-  const demand = must(filter(makeTask({ spec, confinement }), networks), 'a demand');
-  assert.deepEqual([demand.fits(nodeAt(SHARES_LEVEL - 1)), demand.fits(nodeAt(SHARES_LEVEL))], [false, true]);
-  assert.equal(filter(makeTask({ spec }), networks), undefined);
-  assert.equal(filter(makeTask({ spec: { networks: spec.networks }, confinement }), networks), undefined);
 });

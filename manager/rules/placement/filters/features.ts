@@ -2,9 +2,7 @@
  * The scheduler's filter that keeps a task away from nodes whose version is too old for it. Each version has a feature
  * level: a number that says which features it supports.
  */
-import { needsSharingNode } from '../../../../model/access/confinement.js';
 import type { FeatureDetector } from '../../../../model/features/features.js';
-import { SHARES_LEVEL } from '../../../../model/features/levels.js';
 import { getNodeLevel } from '../../objects/levels.js';
 import { formatNodeCount, type PlacementFilter } from './filter.js';
 
@@ -12,11 +10,7 @@ import { formatNodeCount, type PlacementFilter } from './filter.js';
 export const createFeatureLevelFilter =
   (features: FeatureDetector): PlacementFilter =>
   (task) => {
-    const usesHost = task.confinement !== null && needsSharingNode(task.spec);
-    const usedFeatures = [
-      ...features.findUsedAbove(0, 'Task', task),
-      ...(usesHost ? [{ name: 'the use of its host by the role deploy', level: SHARES_LEVEL }] : []),
-    ];
+    const usedFeatures = features.findUsedAbove(0, 'Task', task);
     const neededLevel = usedFeatures[0]?.level;
     if (neededLevel === undefined) return undefined;
     const formatFeaturesAbove = (level: number): string =>
