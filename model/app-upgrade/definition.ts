@@ -1,7 +1,7 @@
 /** Decides which changes are app upgrades: those that give another image to a service that may convert its data. */
 import { makeMount } from '../../proto/blank.js';
 import type { ServiceSpec, Volume } from '../../proto/types.js';
-import { areOverlapping, isHostFolder, listDirectoryMounts, type DirectoryMount } from '../directories/directory.js';
+import { isHostFolder, listDirectoryMounts, type DirectoryMount } from '../directories/directory.js';
 import { hasBuiltImage } from '../directories/programs.js';
 import { isDatabasePath, recognizeContainerServer } from '../directories/servers.js';
 import { holdsData } from '../directories/state.js';
@@ -79,19 +79,6 @@ export function holdsConvertibleData(
   return mount.source === ''
     ? anonymous?.service === owner.name && anonymous.target === mount.target
     : name === mount.directory.volume;
-}
-
-/** Whether the images of both services may convert the same volume or folder. */
-export function sharesConvertibleData(
-  view: KeptVolumeView,
-  a: ServiceSpec,
-  b: ServiceSpec,
-  neighbors: readonly ServiceSpec[],
-): boolean {
-  const others = listConvertibleData(view, b, neighbors);
-  return listConvertibleData(view, a, neighbors).some(({ mount }) =>
-    others.some((other) => areOverlapping(mount.directory, other.mount.directory)),
-  );
 }
 
 /** Uploaded project files and anonymous volumes count as a host folder does, since they mostly have settings or code. */

@@ -1,7 +1,8 @@
 /** Reads how far the app upgrade of a service or a deploy has come. */
 import type { AppUpgrade, AppUpgradeGate, Service, ServiceRevision, StackRevision } from '../../proto/types.js';
 import { keepsStableVersion } from '../service/canary.js';
-import { getServiceImage, includesImage, isSameImage } from './definition.js';
+import { getServiceImage, isSameImage } from './definition.js';
+import { hasStore, NO_RECORDS } from './stores.js';
 
 type UpgradedService = Pick<Service, 'spec' | 'app_upgrade'>;
 
@@ -31,14 +32,18 @@ export const findLastAdmittedRevision = (history: readonly StackRevision[]): Sta
 export const hasRunWellSince = (history: readonly ServiceRevision[], { former_revision }: AppUpgrade): boolean =>
   history.some(({ number, outcome }) => number > former_revision && outcome === 'well');
 
-/** Whether a rollback of the service would start another image on data that its upgrade may have converted. */
+/** Whether `x-auto-update` has brought the upgrade. */
+export const isAutoUpdated = (history: readonly ServiceRevision[], { former_revision, image }: AppUpgrade): boolean =>
+  history.find(({ number, spec }) => number > former_revision && isSameImage(getServiceImage(spec), image))?.cause === 'auto_updated';
+
+/** Whether a rollback of the service would start another image on a store that its specification names. */
 export function wouldRollBackUpgrade(
   service: UpgradedService & Pick<Service, 'previous_spec' | 'update_status'>,
 ): boolean {
   const { spec, previous_spec: previous } = service;
   const upgrade = findCurrentAppUpgrade(service);
   if (!previous || !upgrade?.has_started || keepsStableVersion(service)) return false;
-  return !includesImage([getServiceImage(spec), ...upgrade.concurrent_images], getServiceImage(previous));
+  return !isSameImage(getServiceImage(spec), getServiceImage(previous)) && hasStore(NO_RECORDS, spec);
 }
 
 /** Returns the upgrade that has brought the service's present image. */

@@ -6,10 +6,11 @@ import type { AppUpgradePreview } from '../../proto/gen/swarm/v1/AppUpgradePrevi
 import type { BackupPreview } from '../../proto/gen/swarm/v1/BackupPreview.js';
 import { isBuiltIn } from '../volume/built-in.js';
 import { withoutDigest } from '../image/reference.js';
+import { formatSetting } from '../service/label-settings.js';
 import { formatMissingVolume } from '../stack/partial-set.js';
 import type { UpgradeSet } from './sets.js';
 
-export const EXEMPTION_ADVICE = 'If an image never converts data, give its service "deploy.x-converts-data: false"';
+export const EXEMPTION_ADVICE = `If an image never converts data, give its service ${formatSetting('x-converts-data', 'false')}`;
 
 const REHEARSAL_NOTE =
   'The change is first rehearsed on a copy of the stack, with the data of that set. A second set follows, with the same pause';

@@ -5,6 +5,7 @@ import type { Service } from '../../proto/types.js';
 import { getServiceImage, isSameImage } from '../app-upgrade/definition.js';
 import { findOldestDataTime, findUpgradeSet } from '../app-upgrade/sets.js';
 import { findCurrentAppUpgrade } from '../app-upgrade/state.js';
+import { hasStore } from '../app-upgrade/stores.js';
 import { adviseOnUpgradeSet } from '../app-upgrade/text.js';
 import { findStoredImages, isEarlierImage } from '../dataset/images.js';
 import { STACK_LABEL } from '../labels.js';
@@ -40,7 +41,7 @@ function offerRestore(service: Service, context: HealthContext): UpgradeRestoreO
   const { view, now } = context;
   if (!service.app_upgrade?.has_started || keepsStableVersion(service)) return undefined;
   // A rollback is the way back then, and gives up no writes.
-  if (findCurrentAppUpgrade(service)?.concurrent_images.length) return undefined;
+  if (findCurrentAppUpgrade(service) && !hasStore(view, service.spec)) return undefined;
   const stack = service.spec.labels[STACK_LABEL] ?? '';
   const set = findUpgradeSet(view, service, view.stackBackups.get(stack), now);
   if (!set || !failsSinceImageChange(service, context)) return undefined;
@@ -67,7 +68,7 @@ function offerLaterImage(service: Service, context: HealthContext): UpgradeResto
   // A rollback keeps the record of the upgrade that it undoes. Any other change gets a record of its own.
   const other = isSameImage(image, upgrade.image) ? upgrade.former_image : upgrade.image;
   const images = findStoredImages(context.view, spec.name)?.images ?? [upgrade.former_image, upgrade.image];
-  if (upgrade.concurrent_images.length > 0 || !isEarlierImage(images, image, other)) return undefined;
+  if (!isEarlierImage(images, image, other)) return undefined;
   if (!failsSinceImageChange(service, context)) return undefined;
   const command = `"swarm service update --image ${other} ${spec.name}"`;
   const fileHint = STACK_LABEL in spec.labels ? ', and name it in the stack file' : '';

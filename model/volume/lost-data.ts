@@ -6,7 +6,7 @@ import { MINUTE, parseTime, type Millis } from '../../lib/clock.js';
 import { formatCount } from '../../lib/format.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { Service, ServiceRevision, StackBackup, Task, Volume } from '../../proto/types.js';
-import { holdsConvertibleData, listConvertibleData, type KeptVolumeView } from '../app-upgrade/definition.js';
+import { holdsConvertibleData, isStatelessClient, listConvertibleData, type KeptVolumeView } from '../app-upgrade/definition.js';
 import { findCurrentAppUpgrade } from '../app-upgrade/state.js';
 import { STACK_LABEL } from '../labels.js';
 import { formatNodeArgument } from '../node/name.js';
@@ -146,8 +146,8 @@ export function findLaterConversion(volume: Volume, { takenAt }: BackupAge, view
     );
   const wasUpgraded = (service: Service): boolean => {
     const upgrade = findCurrentAppUpgrade(service);
-    // An image that has run beside its predecessor is built for the data of that one.
-    if (!upgrade?.has_started || upgrade.concurrent_images.length > 0) return false;
+    // An app that only calls a database converts the restored one again. Files of its own may not fit that.
+    if (!upgrade?.has_started || isStatelessClient(view, service.spec)) return false;
     const change = view.serviceRevisions.byService(service.id).find(({ number }) => number > upgrade.former_revision);
     const lastSet = view.stackBackups.get(service.spec.labels[STACK_LABEL] ?? '')?.status;
     // `service update` stores its change before the set is made.

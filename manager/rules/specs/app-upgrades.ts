@@ -14,6 +14,7 @@ import {
   hasRunWellSince,
   isServiceHeldAtGate,
 } from '../../../model/app-upgrade/state.js';
+import { hasStore } from '../../../model/app-upgrade/stores.js';
 import { describeEarlierImage } from '../../../model/app-upgrade/text.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { isJob } from '../../../model/service/mode.js';
@@ -54,14 +55,23 @@ function findVersionOnData(view: StoreView, service: Service): VersionOnData {
   };
 }
 
-/** Returns those of `proposed` that are app upgrades. A return from an image that has never started is none. */
+/**
+ * Whether `spec` takes the service back to an image that needs no backup first: from one that has never started, or to
+ * an earlier one without a store. That is a rollback, whichever command brings it.
+ */
+function isFreeReturn(view: StoreView, stored: Service, spec: ServiceSpec): boolean {
+  const image = getServiceImage(spec);
+  if (isSameImage(findVersionOnData(view, stored).image, image)) return true;
+  return !hasStore(view, spec) && judgeImage(view, stored.spec, image).order === 'earlier';
+}
+
+/** Returns those of `proposed` that are app upgrades. */
 export const listProposedUpgrades = (view: StoreView, proposed: readonly ServiceSpec[]): ServiceSpec[] =>
   proposed.filter((spec) => {
     const stored = view.services.byName(spec.name);
     if (!stored) return findInheritedImage(view, spec, proposed) !== undefined;
     if (isSameImage(getServiceImage(stored.spec), getServiceImage(spec))) return false;
-    if (isSameImage(findVersionOnData(view, stored).image, getServiceImage(spec))) return false;
-    return mayConvertData(view, spec, listNeighbors(view, spec, proposed));
+    return mayConvertData(view, spec, listNeighbors(view, spec, proposed)) && !isFreeReturn(view, stored, spec);
   });
 
 /** Returns the other image whose data a new service may convert, as after the removal of its stack or a rename. */
@@ -165,7 +175,7 @@ export function withAppUpgrade(
   if (isAutomatic && !isJob(next.spec) && isOlderThanData(view, stored, next.spec.task_template))
     throw swarmError('EARLIER_IMAGE', { changes: `${next.spec.name}: ${describeEarlierImage(image, former.image)}` });
   const isReturn = cause === 'rolled_back' && (isAutomatic || !isRollForward(view, next.spec));
-  if (isReturn || isSameImage(former.image, image))
+  if (isReturn || isFreeReturn(view, stored, next.spec))
     return { ...next, app_upgrade: former.upgrade, former_app_upgrade: null };
   if (listProposedUpgrades(view, [next.spec]).length === 0)
     return { ...next, app_upgrade: null, former_app_upgrade: null };

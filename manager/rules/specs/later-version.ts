@@ -1,13 +1,12 @@
-/** Decides whether a change gives an earlier image to data that a later one may have converted. Pure. */
+/** Decides whether a change gives an earlier image to a store that a later one has opened. Pure. */
 import {
   getServiceImage,
   isSameImage,
   isStatelessClient,
-  listConvertibleData,
   mayConvertData,
   readConvertsData,
-  sharesConvertibleData,
 } from '../../../model/app-upgrade/definition.js';
+import { hasStore, listStores, sharesStore } from '../../../model/app-upgrade/stores.js';
 import { describeEarlierImage } from '../../../model/app-upgrade/text.js';
 import { findStoredImages, isEarlierImage } from '../../../model/dataset/images.js';
 import { areOverlapping } from '../../../model/directories/directory.js';
@@ -46,7 +45,7 @@ export function findLaterVersion(
   return { risk: describeEarlierImage(getServiceImage(spec), dataImage), upgrade };
 }
 
-/** Returns a later image that has opened a directory to which the service returns. */
+/** Returns a later image that has opened a store to which the service returns. */
 function findLaterImageOfLeftData(
   view: StoreView,
   spec: ServiceSpec,
@@ -63,22 +62,24 @@ function findLaterImageOfLeftData(
   const neighbors = listNeighbors(view, spec, proposed);
   if (!mayConvertData(view, spec, neighbors)) return undefined;
   const accepted = before && isSameImage(getServiceImage(before), image) ? listAppDirectories(view, before) : [];
-  const entered = listConvertibleData(view, spec, neighbors)
+  const entered = listStores(view, spec, neighbors)
     .filter((data) => mayHaveFiles(view, data))
     .map(({ mount }) => mount.directory)
     .filter((directory) => !accepted.some((each) => areOverlapping(each, directory)));
   return later.find((left) => entered.some((directory) => areOverlapping(left, directory)))?.image;
 }
 
-/** Returns the service whose data `spec` gets, if that has another image, which may have converted it. */
+/** Returns the service whose stores `spec` gets, if that has another image, which may have converted it. */
 function findDataOwner(view: StoreView, spec: ServiceSpec, proposed: readonly ServiceSpec[]): ServiceSpec | undefined {
   const before = view.services.byName(spec.name)?.spec;
-  if (!before)
-    return findInheritedImage(view, spec, proposed) === undefined ? undefined : listPredecessors(view, spec)[0];
+  if (!before) {
+    const inheritsStore = findInheritedImage(view, spec, proposed) !== undefined && hasStore(view, spec);
+    return inheritsStore ? listPredecessors(view, spec)[0] : undefined;
+  }
   if (isSameImage(getServiceImage(before), getServiceImage(spec))) return undefined;
   const neighbors = listNeighbors(view, spec, proposed);
   const declared = readConvertsData(spec) ?? readConvertsData(before);
   const keepsData =
-    declared ?? (mayConvertData(view, before, neighbors) && sharesConvertibleData(view, before, spec, neighbors));
+    declared ?? (mayConvertData(view, before, neighbors) && sharesStore(view, before, spec, neighbors));
   return keepsData ? before : undefined;
 }

@@ -4,6 +4,7 @@
  */
 import { getServiceImage, includesImage, isSameImage } from '../../../model/app-upgrade/definition.js';
 import { findCurrentAppUpgrade } from '../../../model/app-upgrade/state.js';
+import { hasStore } from '../../../model/app-upgrade/stores.js';
 import { describeEarlierImage } from '../../../model/app-upgrade/text.js';
 import { isEarlierImage } from '../../../model/dataset/images.js';
 import type { TaskError } from '../../../model/reasons.js';
@@ -13,11 +14,10 @@ import type { AppUpgrade, Service, ServiceSpec, Task, TaskSpec } from '../../../
 import type { StoreView } from '../../store/types.js';
 import { readImageHistory } from './image-history.js';
 import { isOnLostNode } from './task.js';
-import { listConcurrentImages } from './upgrade-start.js';
 
 export interface ImageVerdict {
   /**
-   * - `fits`: it has had the data last, or has run beside that image.
+   * - `fits`: it has had the data last, or still runs beside canaries.
    * - `earlier`: a later image may have converted the data.
    * - `unknown`: it fits, unless a later image has started, which a node has yet to report.
    * - `later`: it may convert the data itself.
@@ -35,30 +35,28 @@ export function judgeImage(view: StoreView, owner: ServiceSpec, image: string): 
   const { images, last_image, starting_image } = readImageHistory(view, owner);
   const findUpgrade = (opened: string): AppUpgrade | null =>
     [service?.app_upgrade, service?.former_app_upgrade].find((each) => each && isSameImage(each.image, opened)) ?? null;
-  const fits = (opened: string): boolean =>
-    includesImage([opened, ...(findUpgrade(opened)?.concurrent_images ?? [])], image);
   const dataImage = starting_image || last_image;
   const judge = (): ImageVerdict['order'] => {
     if (dataImage === '') return 'later';
-    if (fits(dataImage) || (service && includesImage(listSideBySideImages(view, service), image))) return 'fits';
+    if (includesImage([dataImage, ...(service ? listStableImages(view, service) : [])], image)) return 'fits';
     if (!isEarlierImage(images, image, dataImage)) return 'later';
-    return starting_image !== '' && (last_image === '' || fits(last_image)) ? 'unknown' : 'earlier';
+    return starting_image !== '' && (last_image === '' || isSameImage(last_image, image)) ? 'unknown' : 'earlier';
   };
   return { order: judge(), dataImage, upgrade: dataImage === '' ? null : findUpgrade(dataImage) };
 }
 
 /** The end of canaries starts nothing: the old version has kept its slots, and a user has agreed to that. */
-function listSideBySideImages(view: StoreView, service: Service): string[] {
+function listStableImages(view: StoreView, service: Service): string[] {
   const upgrade = findCurrentAppUpgrade(service);
-  if (!upgrade || !keepsStableVersion(service)) return listConcurrentImages(view, service);
+  if (!upgrade || !keepsStableVersion(service)) return [];
   const stable = [...view.tasks.byService(service.id)].filter((task) => !task.canary && isDesiredToRun(task));
   return [upgrade.former_image, ...stable.map(({ spec }) => spec.container_spec.image)];
 }
 
 /**
  * Judges whether the leader may start a task from this template on its own, for whatever reason. Only the record of an
- * upgrade holds it. It then starts no later image either, since no backup would come first, unless the failed change was
- * itself a return from that image.
+ * upgrade of a service with a store holds it. It then starts no later image either, since no backup would come first,
+ * unless the failed change was itself a return from that image.
  */
 export function judgeImageAgainstData(
   view: StoreView,
@@ -68,6 +66,7 @@ export function judgeImageAgainstData(
   const upgrade = findCurrentAppUpgrade(service);
   const image = getServiceImage({ task_template });
   if (!upgrade || isSameImage(image, upgrade.image) || keepsStableVersion(service)) return 'safe';
+  if (!hasStore(view, service.spec)) return 'safe';
   const { order } = judgeImage(view, service.spec, image);
   if (order === 'fits' || (order === 'later' && isSameImage(image, upgrade.former_image))) return 'safe';
   return order === 'unknown' ? 'unknown' : 'older';

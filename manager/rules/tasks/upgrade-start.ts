@@ -1,6 +1,7 @@
-/** Decides whether the image of an app upgrade has had access to the data, and which images have run beside it. Pure. */
-import { isSameImage, isStatelessClient, sharesConvertibleData } from '../../../model/app-upgrade/definition.js';
+/** Decides whether the image of an app upgrade has had access to the data. Pure. */
+import { isSameImage, isStatelessClient } from '../../../model/app-upgrade/definition.js';
 import { findCurrentAppUpgrade, isServiceHeldAtGate } from '../../../model/app-upgrade/state.js';
+import { sharesStore } from '../../../model/app-upgrade/stores.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { isMigration } from '../../../model/service/migration.js';
 import { isJob } from '../../../model/service/mode.js';
@@ -46,8 +47,8 @@ function listUpgradedTasks(view: StoreView, { id }: Service, { image, former_rev
 }
 
 /**
- * Returns the other services that the same image has upgraded on the same data, such as an app's workers. The first of
- * them converts it. A migration does not count: it is written to run while the old version serves.
+ * Returns the other services that the same image has upgraded on its stores, such as an app's workers. The first of
+ * them converts the data. A migration does not count: it is written to run while the old version serves.
  */
 function listPeers(view: StoreView, service: Service, { image }: AppUpgrade): Service[] {
   const services = [...view.services.byStack(service.spec.labels[STACK_LABEL] ?? '')];
@@ -59,7 +60,7 @@ function listPeers(view: StoreView, service: Service, { image }: AppUpgrade): Se
       isSameImage(upgrade.image, image) &&
       !isJob(spec) &&
       !isMigration(specs, spec.name) &&
-      sharesConvertibleData(view, spec, service.spec, specs),
+      sharesStore(view, service.spec, spec, specs),
   );
 }
 

@@ -1,8 +1,8 @@
 /** Decides the next write for the app upgrades of a stack that wait for their backup or rehearsal. Pure. */
 import { formatShortList } from '../../../lib/short-list.js';
-import { isStatelessClient } from '../../../model/app-upgrade/definition.js';
 import { awaitsRehearsal } from '../../../model/app-upgrade/rehearsal.js';
 import { addUpgradeSet } from '../../../model/app-upgrade/sets.js';
+import { hasStore } from '../../../model/app-upgrade/stores.js';
 import { findStackBackupPolicy, findWrittenBackupPolicy } from '../../../model/stack/backup.js';
 import { isPartialSet } from '../../../model/stack/partial-set.js';
 import { isInFirstStart } from '../../../model/task/first-start.js';
@@ -118,11 +118,14 @@ function concludeGate(
   ];
 }
 
-/** A default backup, which no user has asked for, must not keep a stateless app from being released. */
+/**
+ * A failed backup must not keep services without a store from being released if no user has asked for backups, or if the
+ * change may be from Docker's client, which has no flag to skip them.
+ */
 const isRoutineRelease = (view: StoreView, stack: string, upgrade: HeldUpgrade): boolean =>
   !upgrade.gate.rehearses &&
-  isBuiltIn(findStackBackupPolicy(view.services.byStack(stack), view.cluster())) &&
-  upgrade.listUpgraded().every((spec) => isStatelessClient(view, spec));
+  (upgrade.isManualUpdate || isBuiltIn(findStackBackupPolicy(view.services.byStack(stack), view.cluster()))) &&
+  upgrade.listUpgraded().every((spec) => !hasStore(view, spec));
 
 /** A suspect set counts: its data has shrunk, but it is the data that the upgrade gets. */
 function explainUnusableBackup(view: StoreView, upgrade: HeldUpgrade, backup: StackOperation): string | undefined {

@@ -4,6 +4,7 @@ import { limits } from '../../../lib/limits.js';
 import { truncateToBytes } from '../../../lib/truncate.js';
 import {
   createUpgradeGate,
+  isAutoUpdated,
   findLastAdmittedRevision,
   isRevisionHeldAtGate,
   isServiceHeldAtGate,
@@ -24,6 +25,8 @@ export interface HeldUpgrade {
   gate: AppUpgradeGate;
   /** The specifications that wait, and for a deploy also those that it leaves as they are. */
   specs: readonly ServiceSpec[];
+  /** A user has changed one service. False for a deploy, and for `x-auto-update`. */
+  isManualUpdate: boolean;
   /** Returns those of `specs` that are upgrades. */
   listUpgraded(): ServiceSpec[];
   writeGate(gate: AppUpgradeGate): StoreChange[];
@@ -50,6 +53,7 @@ function toHeldDeploy(moment: StoreMoment, revision: StackRevision): HeldUpgrade
   return {
     gate: revision.upgrade_gate,
     specs: revision.services,
+    isManualUpdate: false,
     listUpgraded: () => listProposedUpgrades(moment.view, revision.services),
     writeGate: (upgrade_gate) => [writeRevision('update', { ...revision, upgrade_gate })],
     fail: (why) => {
@@ -74,6 +78,7 @@ function toHeldUpdate(moment: StoreMoment, service: Service): HeldUpgrade | unde
   return {
     gate: upgrade.gate,
     specs: [service.spec],
+    isManualUpdate: !isAutoUpdated(moment.view.serviceRevisions.byService(service.id), upgrade),
     listUpgraded: () => [service.spec],
     writeGate: (gate) => {
       const backup_set = upgrade.backup_set || (gate.phase === 'passed' ? gate.backup_id : '');

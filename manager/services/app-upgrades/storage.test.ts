@@ -1,6 +1,7 @@
 /** The data that an image has opened, where the service's present mounts do not name it. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { CONVERTS_DATA_LABEL } from '../../../model/labels.js';
 import type { Mount, ServiceSpec } from '../../../proto/types.js';
 import { prepareVirtualTime } from '../backup-sets/testing/set-world.js';
 import { APP, createAppSpec, UpgradeWorld } from './testing/upgrade-world.js';
@@ -49,13 +50,13 @@ test('a restore does not take back the image of storage that its set lacks', asy
   assert.deepEqual([listCodes(world, createAppSpec('1', OTHER)), listCodes(world, createAppSpec('1'))], [[], []]);
 });
 
-test('an app is asked about the volume that its database has left', async () => {
+test('an app that is declared to convert data is asked about the volume that its database has left', async () => {
   const createStack = (version: string, volume: string): ServiceSpec[] => [
     withMounts(createAppSpec('0', { mounts: [volume] }, 'shop_db'), (mount) => ({
       ...mount,
       target: '/var/lib/postgresql/data',
     })),
-    createAppSpec(version, { mounts: [], depends_on: [{ service: 'shop_db' }] }),
+    createAppSpec(version, { mounts: [], depends_on: [{ service: 'shop_db' }], labels: { [CONVERTS_DATA_LABEL]: 'true' } }),
   ];
   const world = await UpgradeWorld.open(createStack('2', 'shop_first'));
   await world.deploy(createStack('2', 'shop_second'), CONSENT);

@@ -70,6 +70,19 @@ test('first start: a requested rollback neither takes the time away, nor fails t
   assert.deepEqual(await world.upgrade(app(1200), true), ['succeeded', 'running after 1200 s']);
 });
 
+test('first start: without a store, only a requested rollback takes the time away', async (t) => {
+  const mounts = [{ type: 'volume', source: 'shop_uploads', target: '/uploads' } as const];
+  const site = (seconds: number, more: ServiceSpecInput = {}): ServiceSpec =>
+    shop('app', `app:${seconds}`, { task_template: { container_spec: { mounts } }, backup_opt_out: { stack: true }, ...more });
+  const rollsBack = { update_config: { parallelism: 1, failure_action: 'rollback' } } as const;
+  const world = await start(t, site(1));
+  assert.deepEqual(await world.upgrade(site(40, rollsBack)), ['failed', 'failed after 15 s']);
+  await world.pass(MINUTE);
+  assert.deepEqual(await world.upgrade(site(41), true), ['failed', 'failed after 15 s']);
+  await world.pass(MINUTE);
+  assert.deepEqual(await world.upgrade(site(42)), ['succeeded', 'running after 42 s']);
+});
+
 test('first start: a task that hangs fails after an hour', async (t) => {
   const world = await start(t);
   assert.deepEqual(await world.upgrade(app(9999)), ['failed', 'failed after 3600 s']);

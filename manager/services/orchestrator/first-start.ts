@@ -5,9 +5,12 @@
 import { millisToNanos, type Nanos } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { isSameImage } from '../../../model/app-upgrade/definition.js';
-import { findCurrentAppUpgrade, hasRunWellSince } from '../../../model/app-upgrade/state.js';
+import { findCurrentAppUpgrade, hasRunWellSince, isAutoUpdated } from '../../../model/app-upgrade/state.js';
+import { hasStore } from '../../../model/app-upgrade/stores.js';
+import { STACK_LABEL } from '../../../model/labels.js';
+import { isRevisionInProgress } from '../../../model/revision/stack-history.js';
 import { isJob } from '../../../model/service/mode.js';
-import type { Service, Task } from '../../../proto/types.js';
+import type { AppUpgrade, Service, Task } from '../../../proto/types.js';
 import { isRunningAsDesired } from '../../rules/tasks/task.js';
 import { getUpdateRules } from '../../rules/tasks/update-rules.js';
 import type { StoreView } from '../../store/types.js';
@@ -26,6 +29,7 @@ export function computeFirstStartTime(
 ): Nanos {
   const upgrade = findCurrentAppUpgrade(service);
   if (!upgrade || isJob(service.spec)) return 0;
+  if (wantsTimelyVerdict(view, service, upgrade) && !hasStore(view, service.spec)) return 0;
   const isOld = ({ spec }: Task): boolean => !isSameImage(spec.container_spec.image, upgrade.image);
   const attempts = slotTasks.slice(slotTasks.findLastIndex(isOld) + 1);
   const hasRun =
@@ -37,4 +41,15 @@ export function computeFirstStartTime(
   );
   const stoppingCount = stopsFirst ? getUpdateRules(service).parallelism : 0;
   return oldServing.length > stoppingCount ? 0 : millisToNanos(limits.first_start_ms);
+}
+
+/**
+ * Whether the owner relies on the health check as written: Docker's clients do, and so does a rollback that a user has
+ * asked for. Those of `x-auto-update` and of a commit are defaults.
+ */
+function wantsTimelyVerdict(view: StoreView, { id, spec, docker_semantics }: Service, upgrade: AppUpgrade): boolean {
+  if (isAutoUpdated(view.serviceRevisions.byService(id), upgrade)) return false;
+  if (docker_semantics || spec.update_config?.failure_action === 'rollback') return true;
+  const deploy = view.stackRevisions.byStack(spec.labels[STACK_LABEL] ?? '').at(-1);
+  return deploy?.rollback_on_failure === true && isRevisionInProgress(deploy) && !deploy.sources?.is_from_branch;
 }

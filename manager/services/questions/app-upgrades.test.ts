@@ -4,7 +4,7 @@ import { limits } from '../../../lib/limits.js';
 import { CONVERTS_DATA_LABEL } from '../../../model/labels.js';
 import { makeServiceSpec } from '../../../proto/objects.js';
 import type { ServiceSpec } from '../../../proto/types.js';
-import { START_FIRST, type SpecOverrides } from '../../testing/volume-cluster.js';
+import type { SpecOverrides } from '../../testing/volume-cluster.js';
 import { APP, createAppSpec, UpgradeWorld } from '../app-upgrades/testing/upgrade-world.js';
 import { prepareVirtualTime } from '../backup-sets/testing/set-world.js';
 
@@ -85,19 +85,14 @@ test('earlier image: no question if the later one has never started, or cannot h
   assert.deepEqual(listCodes(world, createAppSpec('1', { labels: { [CONVERTS_DATA_LABEL]: 'false' } })), []);
 });
 
-test('earlier image: a stateless service is exempt for the version that has served beside its present one', async () => {
+test('earlier image: a service that only calls a database is not asked, however far it goes back', async () => {
   const database = createAppSpec('', { image: 'mariadb:11' }, 'shop_db');
   const depends_on = [{ service: database.name, condition: 'started', required: true } as const];
-  for (const [order, codes] of [
-    [START_FIRST, []],
-    [{}, ['EARLIER_IMAGE']],
-  ] as const) {
-    const createClient = (version: string) => createAppSpec(version, { mounts: [], depends_on, ...order });
-    const world = await UpgradeWorld.open([database, createClient('1')]);
-    for (const version of ['2', '3']) await world.deploy([database, createClient(version)]);
-    assert.deepEqual(listCodes(world, createClient('2')), codes);
-    assert.deepEqual(listCodes(world, createClient('1')), ['EARLIER_IMAGE']);
-  }
+  const createClient = (version: string) => createAppSpec(version, { mounts: [], depends_on });
+  const world = await UpgradeWorld.open([database, createClient('1')]);
+  for (const version of ['2', '3']) await world.deploy([database, createClient(version)]);
+  assert.deepEqual(world.listRunning(), ['app:3']);
+  assert.deepEqual([listCodes(world, createClient('2')), listCodes(world, createClient('1'))], [[], []]);
 });
 
 test('canaries: the old version beside one that converts data needs consent once, and their abort none', async () => {

@@ -1,13 +1,13 @@
-/** Asks before an earlier image meets converted data, and before an upgrade converts data that no backup set has. Pure. */
+/** Asks before an earlier image meets a converted store, and before an upgrade converts one that no backup set has. Pure. */
 import { formatShortList } from '../../../lib/short-list.js';
-import { isStatelessClient, listConvertibleData, mayConvertData } from '../../../model/app-upgrade/definition.js';
+import { listConvertibleData, mayConvertData } from '../../../model/app-upgrade/definition.js';
 import { findUpgradeSet } from '../../../model/app-upgrade/sets.js';
+import { hasStore } from '../../../model/app-upgrade/stores.js';
 import { adviseOnUpgradeSet, EXEMPTION_ADVICE } from '../../../model/app-upgrade/text.js';
 import { formatDirectory } from '../../../model/directories/directory.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import type { ChangeProposal } from '../../../model/questions/proposal.js';
 import { createQuestion, type Question } from '../../../model/questions/question.js';
-import { isBuiltIn } from '../../../model/volume/built-in.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import { isRollForward, listProposedUpgrades } from '../../rules/specs/app-upgrades.js';
 import { findLaterVersion } from '../../rules/specs/later-version.js';
@@ -24,6 +24,7 @@ export function findAppUpgradeRisks(proposal: ChangeProposal, moment: StoreMomen
   return proposal.services.flatMap(({ spec, before }) => {
     const earlier = askAboutEarlierImage(moment, spec, proposal);
     if (earlier.length > 0) return earlier;
+    if (!hasStore(view, spec)) return [];
     const isUpgrade = upgraded.includes(spec);
     const startsAutoUpdates = spec.auto_update !== '' && !(before?.auto_update && before.canary);
     return [
@@ -53,7 +54,7 @@ function findSpecAtLastUpgrade(view: StoreView, { name }: ServiceSpec): ServiceS
 }
 
 function askAboutCanaries(view: StoreView, spec: ServiceSpec, specs: readonly ServiceSpec[]): Question[] {
-  if (!spec.canary || isStatelessClient(view, spec) || findSpecAtLastUpgrade(view, spec)?.canary) return [];
+  if (!spec.canary || findSpecAtLastUpgrade(view, spec)?.canary) return [];
   if (!mayConvertData(view, spec, listNeighbors(view, spec, specs))) return [];
   const risk = 'in an upgrade, x-canary keeps the earlier image running on data that the new one may convert';
   return [createQuestion('EARLIER_IMAGE', [spec.name], `${spec.name}: ${risk}. ${EXEMPTION_ADVICE}`)];
@@ -78,14 +79,10 @@ function listAcceptedPlaces(view: StoreView, spec: ServiceSpec): string[] {
   return listPlaces(last).filter((each) => formerPlaces.includes(each));
 }
 
-/**
- * Data that no set can have needs consent once. An obstacle such as a full disk needs it each time, since it should
- * pass. Without its own `x-backup`, a stateless service is taken for an app whose releases are routine.
- */
+/** Data that no set can have needs consent once. An obstacle such as a full disk needs it each time, since it should pass. */
 function askAboutUnbackedData(view: StoreView, spec: ServiceSpec, specs: readonly ServiceSpec[]): Question[] {
   const neighbors = listNeighbors(view, spec, specs);
   const { policy, obstacle } = computeUpgradeCoverage(view, spec, neighbors);
-  if ((!policy || isBuiltIn(policy)) && isStatelessClient(view, spec)) return [];
   const accepted = listAcceptedPlaces(view, spec);
   const places = listUnbackedPlaces(view, spec, neighbors).filter((each) => !accepted.includes(each));
   if (places.length === 0 && obstacle === undefined) return [];

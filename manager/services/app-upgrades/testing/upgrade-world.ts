@@ -23,15 +23,24 @@ import { UpgradeGateLoop } from '../gate-loop.js';
 
 export const APP = 'shop_app';
 
-/** Returns a service of the stack "shop" with the image `app:VERSION`, which mounts the volume of the app. */
-export const createAppSpec = (version: string, overrides: SpecOverrides = {}, name = APP): ServiceSpec =>
-  specOf(name, {
+export type AppOverrides = SpecOverrides & { target?: string };
+
+/**
+ * Returns a service of the stack "shop" with the image `app:VERSION`, which mounts the volume of the app. `target` is
+ * that of its first mount.
+ */
+export function createAppSpec(version: string, { target = '/data', ...overrides }: AppOverrides = {}, name = APP): ServiceSpec {
+  const spec = specOf(name, {
     image: `app:${version}`,
     mounts: [APP],
     stack_backup: { target: 'vault' },
     ...overrides,
     labels: { [STACK_LABEL]: 'shop', ...overrides.labels },
   });
+  const { container_spec: container } = spec.task_template;
+  const mounts = container.mounts.map((mount, index) => (index === 0 ? { ...mount, target } : mount));
+  return { ...spec, task_template: { ...spec.task_template, container_spec: { ...container, mounts } } };
+}
 
 /**
  * For tests: a stack whose app writes its version into its volume when it starts, and exits if a later one is there.
