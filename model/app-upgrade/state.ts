@@ -34,7 +34,8 @@ export const hasRunWellSince = (history: readonly ServiceRevision[], { former_re
 
 /** Whether `x-auto-update` has brought the upgrade. */
 export const isAutoUpdated = (history: readonly ServiceRevision[], { former_revision, image }: AppUpgrade): boolean =>
-  history.find(({ number, spec }) => number > former_revision && isSameImage(getServiceImage(spec), image))?.cause === 'auto_updated';
+  history.find(({ number, spec }) => number > former_revision && isSameImage(getServiceImage(spec), image))?.cause ===
+  'auto_updated';
 
 /** Whether a rollback of the service would start another image on a store that its specification names. */
 export function wouldRollBackUpgrade(

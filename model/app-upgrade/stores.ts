@@ -3,10 +3,16 @@
  * That it converts logs, assets or a database which it only calls is a guess, and holds none. Pure.
  */
 import type { ServiceSpec } from '../../proto/types.js';
-import { listMountWriters, listServiceWriters, type WriterView } from '../dataset/writers.js';
+import { listMountWriters, type WriterView } from '../dataset/writers.js';
 import { areOverlapping } from '../directories/directory.js';
 import { isStorePath } from '../directories/stores.js';
-import { listConvertibleData, readConvertsData, type ConvertibleData, type KeptVolumeView } from './definition.js';
+import {
+  holdsConvertibleData,
+  listConvertibleData,
+  readConvertsData,
+  type ConvertibleData,
+  type KeptVolumeView,
+} from './definition.js';
 
 export type ServiceStoreView = KeptVolumeView & WriterView;
 
@@ -16,17 +22,21 @@ export const NO_RECORDS: ServiceStoreView = {
   volumes: { byOwner: () => [], byName: () => [] },
 };
 
-function isStore(view: ServiceStoreView, { owner, mount }: ConvertibleData): boolean {
+function isStore(view: ServiceStoreView, data: ConvertibleData): boolean {
+  const { owner, mount } = data;
   if (isStorePath(owner.task_template.container_spec, mount.target)) return true;
-  const writers =
-    mount.source === ''
-      ? listServiceWriters(view, owner.name).filter(({ target }) => target === mount.target)
-      : listMountWriters(view, mount, [...view.nodes.values()]);
+  if (mount.source === '')
+    return [...view.volumes.byOwner(owner.name)].some((each) => holdsConvertibleData(each, data));
+  const writers = listMountWriters(view, mount, [...view.nodes.values()]);
   return writers.some(({ database }) => database !== '');
 }
 
 /** With `x-converts-data: true`, all data of the service counts, and that of its databases among `neighbors`. */
-export function listStores(view: ServiceStoreView, spec: ServiceSpec, neighbors: readonly ServiceSpec[]): ConvertibleData[] {
+export function listStores(
+  view: ServiceStoreView,
+  spec: ServiceSpec,
+  neighbors: readonly ServiceSpec[],
+): ConvertibleData[] {
   const declared = readConvertsData(spec);
   if (declared !== undefined) return declared ? listConvertibleData(view, spec, neighbors) : [];
   return listConvertibleData(view, spec, []).filter((data) => isStore(view, data));

@@ -6,7 +6,12 @@ import { MINUTE, parseTime, type Millis } from '../../lib/clock.js';
 import { formatCount } from '../../lib/format.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { Service, ServiceRevision, StackBackup, Task, Volume } from '../../proto/types.js';
-import { holdsConvertibleData, isStatelessClient, listConvertibleData, type KeptVolumeView } from '../app-upgrade/definition.js';
+import {
+  holdsConvertibleData,
+  isStatelessClient,
+  listConvertibleData,
+  type KeptVolumeView,
+} from '../app-upgrade/definition.js';
 import { findCurrentAppUpgrade } from '../app-upgrade/state.js';
 import { STACK_LABEL } from '../labels.js';
 import { formatNodeArgument } from '../node/name.js';

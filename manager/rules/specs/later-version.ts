@@ -79,7 +79,6 @@ function findDataOwner(view: StoreView, spec: ServiceSpec, proposed: readonly Se
   if (isSameImage(getServiceImage(before), getServiceImage(spec))) return undefined;
   const neighbors = listNeighbors(view, spec, proposed);
   const declared = readConvertsData(spec) ?? readConvertsData(before);
-  const keepsData =
-    declared ?? (mayConvertData(view, before, neighbors) && sharesStore(view, before, spec, neighbors));
+  const keepsData = declared ?? (mayConvertData(view, before, neighbors) && sharesStore(view, before, spec, neighbors));
   return keepsData ? before : undefined;
 }

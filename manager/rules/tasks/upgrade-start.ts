@@ -1,5 +1,5 @@
 /** Decides whether the image of an app upgrade has had access to the data. Pure. */
-import { isSameImage, isStatelessClient } from '../../../model/app-upgrade/definition.js';
+import { isSameImage } from '../../../model/app-upgrade/definition.js';
 import { findCurrentAppUpgrade, isServiceHeldAtGate } from '../../../model/app-upgrade/state.js';
 import { sharesStore } from '../../../model/app-upgrade/stores.js';
 import { STACK_LABEL } from '../../../model/labels.js';
@@ -8,7 +8,7 @@ import { isJob } from '../../../model/service/mode.js';
 import { hasUnconfirmedEnd } from '../../../model/task/writing.js';
 import type { AppUpgrade, Service, Task, TaskState } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import { isOnLostNode, isRunningAsDesired } from './task.js';
+import { isOnLostNode } from './task.js';
 
 /** `unknown`: a task was told to start, and its node has not yet reported whether it could. */
 export type UpgradeStart = 'started' | 'unknown' | 'not_started';
@@ -62,26 +62,4 @@ function listPeers(view: StoreView, service: Service, { image }: AppUpgrade): Se
       !isMigration(specs, spec.name) &&
       sharesStore(view, service.spec, spec, specs),
   );
-}
-
-/**
- * Returns the earlier images that have run beside the present one of a stateless service, in it or in a peer. Such an
- * app is built to work with the data of its next version.
- */
-export function listConcurrentImages(view: StoreView, service: Service): string[] {
-  const upgrade = findCurrentAppUpgrade(service);
-  if (!upgrade || !isStatelessClient(view, service.spec)) return [];
-  const own = listOwnConcurrentImages(view, service);
-  if (own.length > 0) return own;
-  return [...new Set(listPeers(view, service, upgrade).flatMap((peer) => listOwnConcurrentImages(view, peer)))];
-}
-
-function listOwnConcurrentImages(view: StoreView, service: Service): string[] {
-  const recorded = service.app_upgrade?.concurrent_images ?? [];
-  const upgrade = findCurrentAppUpgrade(service);
-  if (recorded.length > 0 || !upgrade || !isStatelessClient(view, service.spec)) return recorded;
-  const running = [...view.tasks.byService(service.id)].filter((task) => isRunningAsDesired(task, view));
-  const images = new Set(running.map(({ spec }) => spec.container_spec.image));
-  const earlier = [...images].filter((image) => !isSameImage(image, upgrade.image));
-  return earlier.length > 0 && judgeOwnStart(view, service, upgrade) !== 'not_started' ? earlier : [];
 }

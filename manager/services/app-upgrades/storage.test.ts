@@ -56,7 +56,11 @@ test('an app that is declared to convert data is asked about the volume that its
       ...mount,
       target: '/var/lib/postgresql/data',
     })),
-    createAppSpec(version, { mounts: [], depends_on: [{ service: 'shop_db' }], labels: { [CONVERTS_DATA_LABEL]: 'true' } }),
+    createAppSpec(version, {
+      mounts: [],
+      depends_on: [{ service: 'shop_db' }],
+      labels: { [CONVERTS_DATA_LABEL]: 'true' },
+    }),
   ];
   const world = await UpgradeWorld.open(createStack('2', 'shop_first'));
   await world.deploy(createStack('2', 'shop_second'), CONSENT);

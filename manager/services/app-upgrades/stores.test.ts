@@ -56,7 +56,11 @@ const WITHOUT_STORE: Record<string, [AppOverrides, replicas: number]> = {
   logs: [{ target: '/var/log/app' }, 1],
   uploads: [{ target: '/app/uploads' }, 1],
   'three replicas that share assets': [
-    { target: '/app/public/assets', mode: { replicated: { replicas: 3 } }, volumes: [{ source: APP, shared_by_tasks: true }] },
+    {
+      target: '/app/public/assets',
+      mode: { replicated: { replicas: 3 } },
+      volumes: [{ source: APP, shared_by_tasks: true }],
+    },
     3,
   ],
 };
@@ -91,7 +95,11 @@ test("stores: a database's files hold a rollback at any path", async () => {
   const world = await open([createClient('1', settings)]);
   const node = world.cluster.view.nodes.get(world.cluster.task(APP).node_id)!;
   const write_records = [{ service: APP, volume: APP, path: '/', target: settings.target, database: 'PostgreSQL' }];
-  await world.cluster.change({ action: 'update', kind: 'node', object: makeNode({ ...node, description: { ...node.description, write_records } }) });
+  await world.cluster.change({
+    action: 'update',
+    kind: 'node',
+    object: makeNode({ ...node, description: { ...node.description, write_records } }),
+  });
   await assertHeld(world, settings);
 });
 

@@ -3,7 +3,7 @@ import { describeGateWait } from '../../../model/app-upgrade/rehearsal.js';
 import { findCurrentAppUpgrade, isServiceHeldAtGate } from '../../../model/app-upgrade/state.js';
 import type { Service } from '../../../proto/types.js';
 import type { ReconcilePlan, StartBlocker } from '../../rules/tasks/plan.js';
-import { judgeUpgradeStart, listConcurrentImages } from '../../rules/tasks/upgrade-start.js';
+import { judgeUpgradeStart } from '../../rules/tasks/upgrade-start.js';
 
 /** The wait is that for a dependency, so the old version keeps its slots meanwhile. */
 export function findGateBlocker(service: Service): StartBlocker | undefined {
@@ -14,18 +14,14 @@ export function findGateBlocker(service: Service): StartBlocker | undefined {
 }
 
 /**
- * Records that the new image has started, and which images have run beside it, since the tasks that prove it are
- * deleted in time. Returns whether it changed the service.
+ * Records that the new image has started, since the tasks that prove it are deleted in time. Returns whether it changed
+ * the service.
  */
 export function recordUpgradeStart(plan: ReconcilePlan, service: Service): boolean {
-  const { view } = plan;
   const upgrade = findCurrentAppUpgrade(service);
-  if (!upgrade || isServiceHeldAtGate(service)) return false;
-  if (!upgrade.has_started) plan.watchesOwnTasks = true;
-  if (upgrade.concurrent_images.length > 0 || judgeUpgradeStart(view, service) !== 'started') return false;
-  const concurrent_images = listConcurrentImages(view, service);
-  if (upgrade.has_started && concurrent_images.length === 0) return false;
-  const app_upgrade = { ...upgrade, has_started: true, concurrent_images };
-  plan.updateService({ ...service, app_upgrade, former_app_upgrade: null });
+  if (!upgrade || upgrade.has_started || isServiceHeldAtGate(service)) return false;
+  plan.watchesOwnTasks = true;
+  if (judgeUpgradeStart(plan.view, service) !== 'started') return false;
+  plan.updateService({ ...service, app_upgrade: { ...upgrade, has_started: true }, former_app_upgrade: null });
   return true;
 }

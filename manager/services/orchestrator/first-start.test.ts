@@ -73,7 +73,11 @@ test('first start: a requested rollback neither takes the time away, nor fails t
 test('first start: without a store, only a requested rollback takes the time away', async (t) => {
   const mounts = [{ type: 'volume', source: 'shop_uploads', target: '/uploads' } as const];
   const site = (seconds: number, more: ServiceSpecInput = {}): ServiceSpec =>
-    shop('app', `app:${seconds}`, { task_template: { container_spec: { mounts } }, backup_opt_out: { stack: true }, ...more });
+    shop('app', `app:${seconds}`, {
+      task_template: { container_spec: { mounts } },
+      backup_opt_out: { stack: true },
+      ...more,
+    });
   const rollsBack = { update_config: { parallelism: 1, failure_action: 'rollback' } } as const;
   const world = await start(t, site(1));
   assert.deepEqual(await world.upgrade(site(40, rollsBack)), ['failed', 'failed after 15 s']);

@@ -29,7 +29,11 @@ export type AppOverrides = SpecOverrides & { target?: string };
  * Returns a service of the stack "shop" with the image `app:VERSION`, which mounts the volume of the app. `target` is
  * that of its first mount.
  */
-export function createAppSpec(version: string, { target = '/data', ...overrides }: AppOverrides = {}, name = APP): ServiceSpec {
+export function createAppSpec(
+  version: string,
+  { target = '/data', ...overrides }: AppOverrides = {},
+  name = APP,
+): ServiceSpec {
   const spec = specOf(name, {
     image: `app:${version}`,
     mounts: [APP],
