@@ -155,6 +155,7 @@ const NEVER_SHOWN = new Set([
   'restored_hostnames',
   'shared_volumes',
   'docker_semantics',
+  'separate_volumes',
   'awaits_port',
   'reports_listener',
   'listener',

@@ -2,7 +2,7 @@
  * Decides whether a change gives the tasks of a service separate copies of a directory, one on each node. Such tasks
  * wait for no data, so nothing later would stop them. The datasets say where data is, and whose it has been.
  */
-import type { Node, Service, ServiceSpec } from '../../proto/types.js';
+import type { Node, ServiceSpec } from '../../proto/types.js';
 import type { ServerKind } from '../directories/servers.js';
 import { toWorkload } from '../directories/sharing.js';
 import { classifyStorage, type MountStorage } from '../directories/storage.js';
@@ -13,7 +13,7 @@ import { listLocalVolumes } from '../service/local-volumes.js';
 import { isJob } from '../service/mode.js';
 import { isSharedBy, isSoleUser, resolveSharing } from '../volume/binding.js';
 import { isServiceBoundTo } from '../volume/copies.js';
-import { declaresCopies, withSharedVolumes } from '../volume/default-sharing.js';
+import { declaresCopies, withSharing, type SharingView } from '../volume/default-sharing.js';
 import { isNamedBySlot } from '../volume/names.js';
 import { buildFirstSlotTask } from '../volume/policy.js';
 import { hasLocalData, listAllowedNodes } from '../warnings/volume-context.js';
@@ -51,6 +51,8 @@ export interface SplitDirectory {
 interface MountChange {
   spec: ServiceSpec;
   mount: TrackedMount;
+  /** Whether the replicas get copies by default, as for logs. */
+  isSeparate: boolean;
   /** The service, and those that it continues. */
   names: readonly string[];
   /** Their last specifications. */
@@ -59,9 +61,14 @@ interface MountChange {
   listPeers: () => ServiceSpec[];
 }
 
-type SplitView = ComparisonView & { services: { values(): Iterable<Service> } };
+type SplitView = ComparisonView & SharingView;
 
-export function findSplitDirectories(view: SplitView, proposed: ProposedServices): SplitDirectory[] {
+export interface ProposedReplicas extends ProposedServices {
+  /** The names of the new services that get `docker_semantics`. */
+  docker_services?: readonly string[];
+}
+
+export function findSplitDirectories(view: SplitView, proposed: ProposedReplicas): SplitDirectory[] {
   const { changes } = new StackComparison(view, proposed);
   const listSpecs = (): ServiceSpec[] => {
     const replaced = new Set([...proposed.remove_services, ...proposed.specs.map(({ name }) => name)]);
@@ -72,24 +79,27 @@ export function findSplitDirectories(view: SplitView, proposed: ProposedServices
     const mounts = getServiceMounts(written).all;
     if (mounts.length === 0) return [];
     const { name } = written;
-    const spec = resolveNextSharing(view, view.services.byName(name), written);
+    const stored = view.services.byName(name);
+    const docker_semantics = stored?.docker_semantics ?? proposed.docker_services?.includes(name) ?? false;
+    const next = withSharing(view, stored, { spec: written, docker_semantics }, proposed.specs);
+    const spec = resolveSharing(next);
     const names = [name, ...(changes.find((change) => change.mounts.spec === written)?.predecessors ?? [])];
     const formerSpecs = names.flatMap((each) => findFormerSpec(view, each) ?? []);
     const listPeers = (): ServiceSpec[] => listSpecs().filter((other) => other.name !== name);
     return mounts
       .filter((mount, index) => mounts.findIndex(({ source }) => source === mount.source) === index)
-      .flatMap((mount) => judgeMount(view, { spec, mount, names, formerSpecs, listPeers }) ?? []);
+      .flatMap((mount) => {
+        const isSeparate = next.separate_volumes.includes(mount.source);
+        return judgeMount(view, { spec, mount, isSeparate, names, formerSpecs, listPeers }) ?? [];
+      });
   });
 }
 
-const resolveNextSharing = (view: DataView, stored: Service | undefined, spec: ServiceSpec): ServiceSpec =>
-  resolveSharing(withSharedVolumes(view, stored, { spec }));
-
-function findFormerSpec(view: DataView, name: string): ServiceSpec | undefined {
+function findFormerSpec(view: SplitView, name: string): ServiceSpec | undefined {
   const stored = view.services.byName(name);
   if (stored) return resolveSharing(stored);
   const [last] = listOwnUses(view, name).flatMap((use) => findLastSpec(view, use) ?? []);
-  return last && resolveNextSharing(view, undefined, last);
+  return last && resolveSharing(withSharing(view, undefined, { spec: last }));
 }
 
 function judgeMount(view: DataView, change: MountChange): SplitDirectory | undefined {
@@ -135,7 +145,7 @@ function judgeMount(view: DataView, change: MountChange): SplitDirectory | undef
   const wasSplit = former.some((old) => old.spec.mode.replicated?.replicas !== 0)
     ? withCopies.some((old) => isSpread(old.spec))
     : new Set(ownData.map(({ node_id }) => node_id)).size > 1;
-  if (wasSplit || !isSpread(spec)) return undefined;
+  if (wasSplit || !isSpread(spec) || (change.isSeparate && !isDatabase)) return undefined;
 
   // A file may ask for copies from the start. That is no consent to split a database that has had one server.
   const wasOneCopy = former.some((old) => isDatabase || !asksForCopies(old.spec, old.mount));

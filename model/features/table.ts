@@ -18,5 +18,10 @@ export interface Feature {
 }
 
 export const FEATURES: readonly Feature[] = [
-  { name: "volumes with Docker's semantics", level: 25, indicators: ['Service.docker_semantics'] },
+  {
+    name: "volumes with Docker's semantics",
+    level: 25,
+    indicators: ['Service.docker_semantics', 'StackRevision.docker_services'],
+  },
+  { name: 'copies of a volume by default', level: 25, indicators: ['Service.separate_volumes'] },
 ];

@@ -15,6 +15,8 @@ export interface ChangeProposal {
   /** The new volumes that get their data before any task starts. */
   populatedVolumes?: readonly string[];
   unstored?: UnstoredValues | null | undefined;
+  /** Whether its new services get `docker_semantics`. */
+  hasDockerSemantics?: boolean;
   isRollback: boolean;
   skipsBackup: boolean;
   /** Set if the change is a deploy or a rollback of a stack. */

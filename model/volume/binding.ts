@@ -7,7 +7,7 @@
 import { makeVolumePolicy } from '../../proto/blank.js';
 import type { Cluster, OnLoss, Service, ServiceSpec, Task, Volume } from '../../proto/types.js';
 import { isReproducibleVolume } from '../project/mounts.js';
-import { hasMounts, listAnonymousVolumeNames, listLocalVolumes } from '../service/local-volumes.js';
+import { hasMounts, listAnonymousVolumeNames, listLocalVolumes, listTaskVolumes } from '../service/local-volumes.js';
 import { isJob, getJobSize } from '../service/mode.js';
 import { isBuiltIn } from './built-in.js';
 import {
@@ -16,6 +16,7 @@ import {
   listNodeIndependentVolumeNames,
   type MountingTask,
 } from './names.js';
+import { buildFirstSlotTask } from './policy.js';
 
 /** The parts of the store that these rules read. */
 export interface VolumeLookup {
@@ -45,18 +46,44 @@ export function isSoleUser(spec: ServiceSpec, source: string, task: MountingTask
   return !mayRunSeveralReplicas(spec);
 }
 
-export type SharingService = Pick<Service, 'spec' | 'shared_volumes'>;
+export type SharingService = Pick<Service, 'spec' | 'shared_volumes' | 'separate_volumes'>;
 
 /**
- * Returns the specification as if it had `x-shared` for the volumes that its replicas share by default. The functions
- * below expect this form. A single replica shares with nobody, so its successor still waits for it to stop.
+ * Returns the specification as if it had `x-shared`, true or false, wherever the managers have decided that. The
+ * functions below expect this form. A single replica shares with nobody, so its successor still waits for it to stop.
  */
-export function resolveSharing({ spec, shared_volumes: sources }: SharingService): ServiceSpec {
+export function resolveSharing({ spec, shared_volumes: shared, separate_volumes }: SharingService): ServiceSpec {
+  const sources = [...shared, ...separate_volumes];
   if (sources.length === 0 || !mayRunSeveralReplicas(spec)) return spec;
-  const shared = sources.map((source) =>
-    makeVolumePolicy({ ...spec.volumes.find((policy) => policy.source === source), source, shared_by_tasks: true }),
+  const decided = sources.map((source) =>
+    makeVolumePolicy({
+      ...spec.volumes.find((policy) => policy.source === source),
+      source,
+      shared_by_tasks: shared.includes(source),
+      separate_copies: !shared.includes(source),
+    }),
   );
-  return { ...spec, volumes: [...spec.volumes.filter(({ source }) => !sources.includes(source)), ...shared] };
+  return { ...spec, volumes: [...spec.volumes.filter(({ source }) => !sources.includes(source)), ...decided] };
+}
+
+/** Returns the mount sources of the volumes of which the replicas are meant to use the copy of whichever node they get. */
+export function listCopiedVolumes(spec: ServiceSpec): string[] {
+  const task = buildFirstSlotTask(spec);
+  return spec.volumes.flatMap(({ source, separate_copies }) =>
+    separate_copies && !isSoleUser(spec, source, task) && !isNamedBySlot(source, task) ? source : [],
+  );
+}
+
+/** Whether the task has local data, and every other replica on its node has the same. */
+export function hasOnlyCopiedVolumes(task: Task, service: SharingService): boolean {
+  const [volumes, copied] = [listTaskVolumes(task), listCopiedVolumes(resolveSharing(service))];
+  return volumes.length > 0 && volumes.every((source) => copied.includes(source));
+}
+
+/** Whether the task has local data for which its slot waits a while when the node goes down. */
+export function hasAwaitedVolumes(task: Task, { spec, separate_volumes }: SharingService): boolean {
+  const ignored = mayRunSeveralReplicas(spec) ? separate_volumes : [];
+  return listTaskVolumes(task).some((source) => !ignored.includes(source));
 }
 
 const mayRunSeveralReplicas = ({ mode, autoscale }: ServiceSpec): boolean =>

@@ -1,9 +1,12 @@
 /**
  * Decides which named volumes the replicas of a service share although their file has no `x-shared`. The managers store
  * the result with each specification (`Service.shared_volumes`), since it depends on the data that exists by then:
- * replicas that have separate copies keep them. Pure.
+ * replicas that have separate copies keep them. `withSharing` also applies the exceptions of default-copies.ts. Pure.
  */
-import type { Service, ServiceSpec, Volume } from '../../proto/types.js';
+import type { Cluster, Service, ServiceSpec, StackRevision, Volume } from '../../proto/types.js';
+import { findDatabase, type WriterView } from '../dataset/writers.js';
+import { DOCKER_SEMANTICS_LEVEL } from '../features/levels.js';
+import { STACK_LABEL } from '../labels.js';
 import { listLocalVolumes } from '../service/local-volumes.js';
 import {
   isBoundToVolume,
@@ -13,6 +16,7 @@ import {
   type SharingService,
   type VolumeLookup,
 } from './binding.js';
+import { decideSeparateVolumes, hasSeveralCopies, type CopyFacts, type DesiredService } from './default-copies.js';
 import { resolveNodeIndependentVolumeName } from './names.js';
 import { buildFirstSlotTask } from './policy.js';
 
@@ -47,7 +51,7 @@ function listUndecidedVolumes(spec: ServiceSpec): string[] {
   );
 }
 
-/** Returns the `shared_volumes` of a service that gets this specification. */
+/** Returns the volumes that the replicas share, unless default-copies.ts gives them copies. */
 export function decideSharedVolumes(
   spec: ServiceSpec,
   stored: SharingService | undefined,
@@ -68,21 +72,53 @@ export function decideSharedVolumes(
   });
 }
 
-/** Sharing would serve only one of them. The copies of replicas become split when their service is scaled down. */
-const hasSeveralCopies = (records: readonly Volume[]): boolean =>
-  records.filter(({ has_data }) => has_data).length > 1 ||
-  records.some(({ copies }) => copies.some(({ state, cause }) => state === 'split' && cause === 'replica'));
-
 /** Sharing would make the other services wait for a lost node, against their `x-on-loss`. */
 const isCacheOfOthers = ({ policy, services, in_use }: Volume, service: string): boolean =>
   in_use && policy.on_loss === 'empty' && services.some((name) => name !== service);
 
-/** Returns `desired` with its decision. `stored` is undefined for a new service. */
-export function withSharedVolumes<Desired extends Pick<Service, 'spec'>>(
-  view: VolumeLookup,
+export interface SharingFacts extends CopyFacts {
+  cluster: Cluster | undefined;
+}
+
+/** Returns the decisions for a service that gets this specification. `stored` is undefined for a new service. */
+export function decideSharing(
+  desired: DesiredService,
   stored: SharingService | undefined,
+  facts: SharingFacts,
+): SharingService {
+  const { spec } = desired;
+  const isKnownToAll = (facts.cluster?.feature_level ?? 0) >= DOCKER_SEMANTICS_LEVEL;
+  const separate_volumes = isKnownToAll ? decideSeparateVolumes(desired, stored, facts) : [];
+  const shared = decideSharedVolumes(spec, stored, facts.listRecords);
+  return { spec, separate_volumes, shared_volumes: shared.filter((source) => !separate_volumes.includes(source)) };
+}
+
+export type SharingView = VolumeLookup &
+  WriterView & {
+    services: { values(): Iterable<Service> };
+    stackRevisions: { byStack(stack: string): StackRevision[] };
+  };
+
+/** Returns `desired` with its decisions. `proposed` are the specifications of a change that is not stored yet. */
+export function withSharing<Desired extends Pick<Service, 'spec'> & Partial<DesiredService>>(
+  view: SharingView,
+  stored: Service | undefined,
   desired: Desired,
+  proposed: readonly ServiceSpec[] = [],
 ): Desired & SharingService {
-  const listRecords = (name: string) => view.volumes.byName(name);
-  return { ...desired, shared_volumes: decideSharedVolumes(desired.spec, stored, listRecords) };
+  const { spec, docker_semantics = stored?.docker_semantics ?? false } = desired;
+  const listSpecs = (): Iterable<ServiceSpec> => {
+    // A revision stores its services one by one.
+    const revision = view.stackRevisions.byStack(spec.labels[STACK_LABEL] ?? '').at(-1);
+    const coming = revision?.state === 'applying' ? revision.services : [];
+    const specs = [...Array.from(view.services.values(), (service) => service.spec), ...coming, ...proposed];
+    return new Map(specs.map((each) => [each.name, each])).values();
+  };
+  const facts: SharingFacts = {
+    cluster: view.cluster(),
+    listRecords: (name) => view.volumes.byName(name),
+    listSpecs,
+    hasDatabase: (service, mount) => findDatabase(view, service, mount, []) !== undefined,
+  };
+  return { ...desired, ...decideSharing({ spec, docker_semantics }, stored, facts) };
 }

@@ -7,6 +7,7 @@ import type { ServiceSpec } from '../../proto/types.js';
 import { getNodeName } from '../node/name.js';
 import { fetchForecastOrEmpty, type ChangeForecast, type ForecastAccess } from '../service/forecast.js';
 import { listLocalVolumes, expandVolumeName } from '../service/local-volumes.js';
+import { listCopiedVolumes } from '../volume/binding.js';
 import { getDataNodeId } from '../volume/sharing.js';
 import type { ProposedChanges } from './proposal.js';
 import { listRequiredVolumes, listAllowedNodes, type VolumeWarningContext } from './volume-context.js';
@@ -23,7 +24,10 @@ export async function listMovedVolumeWarnings(
     const change = proposal.services.find(({ spec }) => spec.name === task.service_name);
     const dataNodeId = getDataNodeId(task);
     if (!moved.has(task.id) || !change || dataNodeId === '') return [];
-    const stillMounted = new Set(listLocalVolumes(change.spec.task_template));
+    // Replicas with a copy on each node are meant to run anywhere.
+    const stillMounted = new Set(listLocalVolumes(change.spec.task_template)).difference(
+      new Set(listCopiedVolumes(change.spec)),
+    );
     const node = nodes.get(dataNodeId);
     const awaitedVolumes = listRequiredVolumes(change.spec, context).filter(({ onLoss }) => onLoss !== 'empty');
     const volumes = listLocalVolumes(task.spec)

@@ -2,7 +2,7 @@
 import { collectItems } from '../../lib/listing.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import { isSoleUser, resolveSharing } from '../volume/binding.js';
-import { decideSharedVolumes } from '../volume/default-sharing.js';
+import { decideSharing, type SharingFacts } from '../volume/default-sharing.js';
 import { listLocalVolumes } from '../service/local-volumes.js';
 import { buildFirstSlotTask } from '../volume/policy.js';
 import type { ProposedChanges, WarningRuleAccess } from './proposal.js';
@@ -12,22 +12,31 @@ const hasReplicasOnVolume = (spec: ServiceSpec): boolean =>
   Boolean(spec.mode.replicated) &&
   listLocalVolumes(spec.task_template).some((source) => !isSoleUser(spec, source, buildFirstSlotTask(spec)));
 
-/** Returns the changes as if their files had `x-shared` wherever replicas share a volume, before and after. */
+/** Returns the changes as if their files had `x-shared` wherever the managers decide that, before and after. */
 export async function fetchChangesWithSharing<Changes extends ProposedChanges>(
   proposal: Changes,
   access: WarningRuleAccess,
 ): Promise<Changes> {
   if (!proposal.services.some(({ spec }) => hasReplicasOnVolume(spec))) return proposal;
-  const { volumes } = await fetchVolumeRecords(access);
+  const { cluster, volumes } = await fetchVolumeRecords(access);
   const listed = await collectItems((await access.cluster.listServices({ filters: {} }, access.call)).services);
-  const decisions = new Map(listed.map(({ service }) => [service.spec.name, service.shared_volumes]));
+  const storedServices = new Map(listed.map(({ service }) => [service.spec.name, service]));
+  const specs = new Map([...storedServices.values(), ...proposal.services].map(({ spec }) => [spec.name, spec]));
   const records = Map.groupBy(volumes, ({ name }) => name);
-  const listRecords = (name: string) => records.get(name) ?? [];
+  const facts: SharingFacts = {
+    cluster,
+    listRecords: (name) => records.get(name) ?? [],
+    listSpecs: () => specs.values(),
+    hasDatabase: () => false, // only the managers know, and they refuse or ask where it matters
+  };
   const services = proposal.services.map(({ spec, before }) => {
-    const stored = before ? { spec: before, shared_volumes: decisions.get(spec.name) ?? [] } : undefined;
+    // The Docker API asks for the warnings of a service that it has just created.
+    const stored = storedServices.get(spec.name);
+    const former = stored && { ...stored, spec: before ?? stored.spec };
+    const desired = { spec, docker_semantics: stored?.docker_semantics ?? false };
     return {
-      spec: resolveSharing({ spec, shared_volumes: decideSharedVolumes(spec, stored, listRecords) }),
-      before: stored ? resolveSharing(stored) : null,
+      spec: resolveSharing(decideSharing(desired, former, facts)),
+      before: before && former ? resolveSharing(former) : before,
     };
   });
   return { ...proposal, services };

@@ -6,6 +6,7 @@ import { CLUSTER_DEFAULTS, INGRESS_NETWORK } from './steps/cluster.js';
 import { FOLDER_VERSIONS, FORMER_STANDBYS, PASSWORD_EXPOSURES } from './steps/data.js';
 import { POLL_INTERVALS } from './steps/follows.js';
 import { toStateMigration } from './steps/services.js';
+import { SHARED_CACHES } from './steps/sharing.js';
 import { DOWN_TIMES, INCIDENT_TITLES, REASON_CODES, STATUS_LENGTHS } from './steps/statuses.js';
 import { DATASETS } from './steps/datasets.js';
 
@@ -24,4 +25,7 @@ export const MIGRATIONS: readonly Migration[] = [
   ROLE_NAMES,
   POLL_INTERVALS,
   DATASETS,
+
+  // 0.26.0, at level 25
+  SHARED_CACHES,
 ];

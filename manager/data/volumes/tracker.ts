@@ -16,6 +16,7 @@ import { STACK_LABEL } from '../../../model/labels.js';
 import { makesDefaultBackups } from '../../../model/stack/backup.js';
 import { isFolderRecordName } from '../../../model/volume/host-folder.js';
 import { listNodeIndependentVolumeNames } from '../../../model/volume/names.js';
+import { isSameMessage } from '../../../proto/objects.js';
 import type { Service, Task } from '../../../proto/types.js';
 import { KeyedLoop, CONCURRENT_KEYS } from '../../loops/keyed-loop.js';
 import { reconcileVolumeRecords } from '../../rules/volumes/records.js';
@@ -93,10 +94,12 @@ export class VolumeTracker extends KeyedLoop {
     for (const name of listNodeIndependentVolumeNames(task)) this.enqueue(name);
   }
   /** Also enqueues the records that name the service, since it may have no task, for example if it is scaled to 0. */
-  #enqueueService({ id, spec, spec_version }: Service, old: Service | undefined): void {
+  #enqueueService({ id, spec, spec_version, separate_volumes }: Service, old: Service | undefined): void {
     const hasMounts = [spec, old?.spec].some((each) => each?.task_template.container_spec.mounts.length);
     const hasAnonymousVolumes = [...this.options.store.view.volumes.byOwner(spec.name)].length > 0;
-    if (!(hasMounts || hasAnonymousVolumes) || old?.spec_version.index === spec_version.index) return;
+    const isUnchanged =
+      old?.spec_version.index === spec_version.index && isSameMessage(old.separate_volumes, separate_volumes);
+    if (!(hasMounts || hasAnonymousVolumes) || isUnchanged) return;
     this.#enqueueLostVolumes();
     const { tasks, volumes } = this.options.store.view;
     for (const task of tasks.byService(id)) this.#enqueueTaskVolumes(task);

@@ -11,7 +11,7 @@ import { listHostBinds } from '../../../model/host-paths/binds.js';
 import type { TaskError } from '../../../model/reasons.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
-import { listVolumeBindings } from '../../../model/volume/binding.js';
+import { hasOnlyCopiedVolumes, listVolumeBindings } from '../../../model/volume/binding.js';
 import { findCopyOnNode, isForkedCopy, markSplit, markStale, withTrueCopy } from '../../../model/volume/copies.js';
 import { listFolderRecords, listRecordNames, listRecordsUsedByTask } from '../../../model/volume/host-folder.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
@@ -117,7 +117,7 @@ export class VolumePlacement {
   /** Returns the nodes that take precedence over the scheduler's ranking, best first. They must still pass `allows`. */
   listPreferredNodes(): string[] {
     const { data_node_id: lastDataNodeId } = this.#task;
-    if (this.#bindings.length === 0) return [lastDataNodeId];
+    if (this.#bindings.length === 0) return this.#isCopyInUse(lastDataNodeId) ? [] : [lastDataNodeId];
     // A forked copy is a split copy that arose because a task was allowed to start away from its data. If the slot's
     // last task has worked on one, its successor continues there, unless other services use the true copy.
     const ranOnForkedCopy = this.#bindings.some(
@@ -234,6 +234,14 @@ export class VolumePlacement {
     return [...boundWrites, ...others.map((volume) => ({ from: volume, to: volume }))];
   }
 
+  /** Whether another replica uses the node's copies already, so that this one had better spread. */
+  #isCopyInUse(nodeId: string): boolean {
+    const task = this.#task;
+    if (nodeId === '' || !this.#service || !hasOnlyCopiedVolumes(task, this.#service)) return false;
+    return [...this.#view.tasks.byService(task.service_id)].some(
+      (other) => other.node_id === nodeId && other.slot !== task.slot && isDesiredToRun(other),
+    );
+  }
   /**
    * Whether the node with the data could run the task, except that it lacks the source of a bind mount. With the volume
    * option `x-on-loss: empty`, a task normally starts elsewhere without its data if that node cannot run it. A missing

@@ -9,7 +9,7 @@ import { computeNextUnapprovedHosts } from '../../../model/access/unapproved-hos
 import { findLastGoodServiceRevision } from '../../../model/revision/service-history.js';
 import { isSameVersion, withCurrentRegistryLogin } from '../../../model/revision/version.js';
 import { shouldHaveNoTasks } from '../../../model/service/stopped.js';
-import { withSharedVolumes } from '../../../model/volume/default-sharing.js';
+import { withSharing } from '../../../model/volume/default-sharing.js';
 import { makeServiceRevision, isSameMessage } from '../../../proto/objects.js';
 import type { Service, ServiceRevision, ServiceSpec } from '../../../proto/types.js';
 import { findReservedRoute } from '../../store/routes.js';
@@ -43,7 +43,7 @@ export function buildRevisionedWrites(
   origin: ChangeOrigin,
 ): StoreChange[] {
   const history = snapshot.view.serviceRevisions.byService(desired.id);
-  const confined = withConfinement(snapshot.view, stored, withSharedVolumes(snapshot.view, stored, desired), origin);
+  const confined = withConfinement(snapshot.view, stored, withSharing(snapshot.view, stored, desired), origin);
   const next = withAppUpgrade(snapshot, stored, withDataBinding(snapshot, stored, confined, origin), origin);
   const reservedRouteError = findReservedRoute(next, stored, snapshot.view.stackRevisions);
   if (reservedRouteError) throw reservedRouteError;

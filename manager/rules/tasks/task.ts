@@ -7,12 +7,12 @@ import { isSchedulableOrSuspect } from '../../../model/node/schedulable.js';
 import { getTaskReason } from '../../../model/reasons.js';
 import { listRoutePorts } from '../../../model/route/ports.js';
 import { isGlobal } from '../../../model/service/job-runs.js';
-import { listTaskVolumes } from '../../../model/service/local-volumes.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
 import { listAwaitedPorts } from '../../../model/stack/copy-ports.js';
 import { deriveHostname, findLastHostname, getSlotKey, getsDefaultHostname } from '../../../model/task/hostname.js';
 import { isAtLeast, isSelfTerminated, isTerminal, isDesiredToRun } from '../../../model/task/state.js';
 import { isUpToDate } from '../../../model/task/up-to-date.js';
+import { hasAwaitedVolumes } from '../../../model/volume/binding.js';
 import { makeTask } from '../../../proto/objects.js';
 import type { Node, Service, Task } from '../../../proto/types.js';
 import { listSlotAnonymousVolumes } from './anonymous-volumes.js';
@@ -127,7 +127,7 @@ export function computeNodeWaitDeadline(
   const node = view.nodes.get(task.node_id);
   if (node?.spec.availability === 'drain') return undefined;
   const hasData = task.running_since !== '' || task.data_node_id === task.node_id;
-  if (!mayBeRunningJob(task) && !(hasData && listTaskVolumes(task).length > 0)) return undefined;
+  if (!mayBeRunningJob(task) && !(hasData && hasAwaitedVolumes(task, service))) return undefined;
   if (violatesPlacement(task, service, view)) return undefined;
   return node && computeNodeReturnDeadline(node, now);
 }

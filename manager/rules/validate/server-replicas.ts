@@ -12,10 +12,10 @@ import {
   type WorkloadMount,
 } from '../../../model/directories/sharing.js';
 import { isStatefulImage } from '../../../model/disruption/default-order.js';
-import { isSharedBy, resolveSharing } from '../../../model/volume/binding.js';
-import { withSharedVolumes } from '../../../model/volume/default-sharing.js';
+import { isSharedBy, resolveSharing, type SharingService } from '../../../model/volume/binding.js';
+import { withSharing } from '../../../model/volume/default-sharing.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
-import type { Service, ServiceSpec } from '../../../proto/types.js';
+import type { ServiceSpec } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 
 /**
@@ -25,7 +25,7 @@ import type { StoreView } from '../../store/types.js';
 export function checkServerReplicas(view: StoreView, spec: ServiceSpec): void {
   const stored = view.services.byName(spec.name);
   const existing = stored ? listContestedMounts(view, stored).map(({ source }) => source) : [];
-  const next = withSharedVolumes(view, stored, { spec });
+  const next = withSharing(view, stored, { spec });
   const mount = listContestedMounts(view, next).find(({ source }) => !existing.includes(source));
   if (!mount) return;
   const isKnownServer = mount.dataPath !== undefined || findDatabase(view, spec.name, mount, []) !== undefined;
@@ -41,7 +41,7 @@ export function checkServerReplicas(view: StoreView, spec: ServiceSpec): void {
  * Besides known servers, this guesses by the image and the target. The replicas of a new service start together, before
  * any node has seen a database's files, so nothing else would hold the second one.
  */
-function listContestedMounts(view: StoreView, service: Pick<Service, 'spec' | 'shared_volumes'>): WorkloadMount[] {
+function listContestedMounts(view: StoreView, service: SharingService): WorkloadMount[] {
   const task = buildFirstSlotTask(service.spec);
   const workload = toWorkload(task, service);
   const spec = resolveSharing(service);

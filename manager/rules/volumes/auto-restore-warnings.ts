@@ -5,7 +5,7 @@ import { getHostPathState, mayReachSameData, pathExists } from '../../../model/h
 import { getNodeName } from '../../../model/node/name.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import { resolveSharing } from '../../../model/volume/binding.js';
-import { withSharedVolumes } from '../../../model/volume/default-sharing.js';
+import { withSharing } from '../../../model/volume/default-sharing.js';
 import { toDataWarning } from '../../../model/warnings/data-directories.js';
 import { listAllowedNodes, listRequiredVolumes } from '../../../model/warnings/volume-context.js';
 import { createWarning } from '../../../model/warnings/warning.js';
@@ -29,7 +29,7 @@ export function listAutoRestoreWarnings(view: StoreView, specs: readonly Service
   const context = { cluster, volumes: [...view.volumes.values()], nodes: [...view.nodes.values()] };
   return restoring.flatMap((spec): DataProblem[] => {
     const volumes = listRequiredVolumes(
-      resolveSharing(withSharedVolumes(view, view.services.byName(spec.name), { spec })),
+      resolveSharing(withSharing(view, view.services.byName(spec.name), { spec })),
       context,
     );
     const restored = volumes.filter(({ onLoss }) => onLoss === 'restore');

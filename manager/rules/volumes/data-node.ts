@@ -2,6 +2,7 @@
 import type { Millis } from '../../../lib/clock.js';
 import { listLocalVolumes } from '../../../model/service/local-volumes.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
+import { hasAwaitedVolumes } from '../../../model/volume/binding.js';
 import type { Service, Task } from '../../../proto/types.js';
 import type { StoreMoment, StoreView } from '../../store/types.js';
 import { hasCrashed } from '../tasks/restart.js';
@@ -51,8 +52,8 @@ export function computeDataWaitDeadline(
 ): Millis | undefined {
   const dataNode = view.nodes.get(findSlotDataNode(tasks, service, view));
   const last = tasks.at(-1);
-  if (!dataNode || !last || dataNode.status.has_left || isDecidedByRecords(last, dataNode.id, service, view))
-    return undefined;
+  if (!dataNode || !last || dataNode.status.has_left || !hasAwaitedVolumes(last, service)) return undefined;
+  if (isDecidedByRecords(last, dataNode.id, service, view)) return undefined;
   return dataNode.spec.availability === 'active' && fitsPlacement(dataNode, service)
     ? computeNodeReturnDeadline(dataNode, now)
     : undefined;

@@ -28,12 +28,17 @@ import {
   withMergedCopies,
   withoutTrueCopy,
 } from '../../../model/volume/copies.js';
-import { listNodeIndependentVolumeNames, writesToVolume, type MountingTask } from '../../../model/volume/names.js';
+import {
+  listNodeIndependentVolumeNames,
+  resolveNodeIndependentVolumeName,
+  writesToVolume,
+  type MountingTask,
+} from '../../../model/volume/names.js';
 import { buildSlotTask } from '../../../model/volume/policy.js';
 import { computeMountPurpose } from '../../../model/volume/purpose.js';
 import { chooseSharedRecord } from '../../../model/volume/sharing.js';
 import { makeVolume, isSameMessage } from '../../../proto/objects.js';
-import type { Service, Task, Volume } from '../../../proto/types.js';
+import type { Service, Task, Volume, VolumeCopy } from '../../../proto/types.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 import { hasCrashed } from '../tasks/restart.js';
 import { listSlotAnonymousVolumes } from '../tasks/anonymous-volumes.js';
@@ -51,6 +56,8 @@ interface MountingService extends VolumeConsumer {
   isBound: boolean;
   /** Whether several tasks of the service may use one true copy at the same time. */
   shares: boolean;
+  /** Whether each node has a copy for the service, and none is worth more than another (`Service.separate_volumes`). */
+  isSeparate: boolean;
   /** Whether the volume is in the service's current spec. Otherwise only tasks of an earlier version mount it. */
   isInSpec: boolean;
 }
@@ -64,15 +71,16 @@ export function reconcileVolumeRecords(view: StoreView, name: string, now: strin
     mountingServices.filter(({ isBound }) => isBound),
     mountingServices.filter(({ isBound }) => !isBound),
   ];
-  for (const { service } of unbound) records.unbind(service);
+  for (const mountingService of unbound) records.unbind(mountingService);
   records.bindSharers(mountingServices);
   const rebound = bound.filter(({ service }) => records.rebind(service));
   for (const mountingService of bound) if (!isJob(mountingService.service.spec)) records.bindService(mountingService);
-  for (const { tasks } of unbound) for (const task of tasks) if (hasStarted(task)) records.recordOwnCopy(task);
+  for (const { tasks, isSeparate } of unbound)
+    for (const task of tasks) if (hasStarted(task)) records.recordOwnCopy(task, isSeparate);
   for (const mountingService of bound)
     if (isJob(mountingService.service.spec)) records.bindJob(mountingService, unbound);
   records.refresh(mountingServices, now);
-  for (const mountingService of bound)
+  for (const mountingService of mountingServices.some(({ isSeparate }) => isSeparate) ? [] : bound)
     records.absorbReplicaCopies(
       mountingService.service,
       mountingService.shares || rebound.includes(mountingService),
@@ -104,6 +112,9 @@ export function withIdleServices(view: StoreView, volume: Volume): Volume {
   return refreshRecord(view, joined, listMountingServices(view, volume.name, [joined]));
 }
 
+/** The causes of a split copy that may only be the copy of another replica. */
+const REPLICA_CAUSES: readonly VolumeCopy['cause'][] = ['replica', 'found', 'guessed'];
+
 /** A mutable working copy of all records of one volume name. */
 class VolumeRecordSet {
   readonly all: Volume[];
@@ -116,8 +127,10 @@ class VolumeRecordSet {
     this.#name = name;
   }
 
-  /** Unbinds a service that now has several tasks. The record remembers it in `spread_services`. */
-  unbind({ spec: { name } }: Service): void {
+  /** Unbinds a service that now has several tasks. If it is to return, the record remembers it in `spread_services`. */
+  unbind({ service, isSeparate }: MountingService): void {
+    if (isSeparate) return this.#removeService(service);
+    const { name } = service.spec;
     const volume = this.#findByService(name);
     if (!volume) return;
     const spread_services = [...volume.spread_services, name].slice(-limits.volume_former_services_max);
@@ -204,11 +217,14 @@ class VolumeRecordSet {
   }
 
   /** Records the copy that an unbound task has created on its node, or has taken over by writing to it. */
-  recordOwnCopy(task: Task): void {
+  recordOwnCopy(task: Task, isSeparate = false): void {
     const { node_id: nodeId } = task;
     const record = this.all.find((volume) => volume.node_id === nodeId || findCopyOnNode(volume, nodeId));
     const copy = record && findCopyOnNode(record, nodeId);
-    const takesOver = copy && copy.state !== 'split' && isDesiredToRun(task) && writesToVolume(task, this.#name);
+    const takesOver =
+      copy &&
+      isDesiredToRun(task) &&
+      (copy.state === 'split' ? isSeparate && REPLICA_CAUSES.includes(copy.cause) : writesToVolume(task, this.#name));
     if (
       !this.#view.nodes.get(nodeId) ||
       (record && (!takesOver || !volumeAllows(this.#view, record, 'change of records')))
@@ -335,6 +351,9 @@ function listMountingServices(view: StoreView, name: string, stored: readonly Vo
         sample: representativeTask,
         isBound,
         isInSpec,
+        isSeparate: service.separate_volumes.some(
+          (source) => resolveNodeIndependentVolumeName(source, representativeTask) === name,
+        ),
         shares: isBound && sharesVolumeName(spec, name, representativeTask),
       },
     ];

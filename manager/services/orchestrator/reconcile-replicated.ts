@@ -1,6 +1,7 @@
 import { getTaskReason } from '../../../model/reasons.js';
 import { isRunningAndReady } from '../../../model/task/readiness.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
+import { hasOnlyCopiedVolumes } from '../../../model/volume/binding.js';
 import type { Service, Task } from '../../../proto/types.js';
 import type { ReconcilePlan, TaskSlot } from '../../rules/tasks/plan.js';
 import { isInPod } from '../../rules/tasks/pods.js';
@@ -86,14 +87,17 @@ function scaleDown(
     tasks.some((task) => isDesiredToRun(task) && isRunningAndReady(task) && !isOnLostNode(task, plan.view));
   const countByNode = new Map<string, number>();
   const ranked = [...active.filter(isRunning), ...active.filter((slot) => !isRunning(slot))].map((slot) => {
-    const node = slot.tasks.find(isDesiredToRun)?.node_id ?? '';
+    const task = slot.tasks.find(isDesiredToRun);
+    const node = task?.node_id ?? '';
     const positionOnNode = node === '' ? Infinity : (countByNode.get(node) ?? 0) + 1;
     countByNode.set(node, positionOnNode);
+    // One replica is enough to keep a node's copy in use.
+    const isRedundant = task !== undefined && node !== '' && positionOnNode > 1 && hasOnlyCopiedVolumes(task, service);
     return {
       slot,
       copy: positionOnNode,
       idle: isRunning(slot) ? 0 : 1,
-      data: rankSlotByData(slot.place.slot, slot.tasks, service, plan.view),
+      data: isRedundant ? Infinity : rankSlotByData(slot.place.slot, slot.tasks, service, plan.view),
     };
   });
   ranked.sort(

@@ -38,7 +38,10 @@ export const findUnrestoredBackups: QuestionRule = ({ deploy }, { view }) => {
   return [createQuestion('EMPTY_DATA', [deploy.stack], text)];
 };
 
-export const findSplitData: QuestionRule = ({ services, removed, deploy }, { view }) => {
+export const findSplitData: QuestionRule = ({ services, removed, deploy, hasDockerSemantics }, { view }) => {
   const specs = services.map(({ spec }) => spec);
-  return selectQuestions(listSplitRisks(view, { specs, remove_services: removed, orphans: deploy?.orphans ?? [] }));
+  const docker_services = hasDockerSemantics ? specs.map(({ name }) => name) : [];
+  return selectQuestions(
+    listSplitRisks(view, { specs, remove_services: removed, orphans: deploy?.orphans ?? [], docker_services }),
+  );
 };

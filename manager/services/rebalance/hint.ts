@@ -4,7 +4,6 @@
  */
 import { mapInSteps, type PausableWork } from '../../../lib/slices.js';
 import { formatShortList } from '../../../lib/short-list.js';
-import { listLocalVolumes } from '../../../model/service/local-volumes.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import type { Service } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
@@ -32,7 +31,7 @@ export function* findSpreadHints(view: StoreView): PausableWork<string[]> {
 }
 
 function isOnOneNode({ id, spec }: Service, view: StoreView): boolean {
-  if ((spec.mode.replicated?.replicas ?? 0) < 2 || listLocalVolumes(spec.task_template).length > 0) return false;
+  if ((spec.mode.replicated?.replicas ?? 0) < 2) return false;
   const nodeIds = new Set<string>();
   for (const task of view.tasks.byService(id))
     if (isDesiredToRun(task) && nodeIds.add(task.node_id).size > 1) return false;

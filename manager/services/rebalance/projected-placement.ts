@@ -4,6 +4,7 @@ import { isSchedulable } from '../../../model/node/schedulable.js';
 import { listTaskVolumes } from '../../../model/service/local-volumes.js';
 import { isRunningAndReady } from '../../../model/task/readiness.js';
 import { isDesiredToRun, occupiesNode } from '../../../model/task/state.js';
+import { hasOnlyCopiedVolumes } from '../../../model/volume/binding.js';
 import type { Service, Task } from '../../../proto/types.js';
 import { NodeInfo } from '../../rules/placement/node-info.js';
 import { listTmpfsPeers } from '../../rules/placement/tmpfs-group.js';
@@ -51,11 +52,17 @@ export class ProjectedPlacement {
       if (!isDesiredToRun(task) || !isRunningAndReady(task) || this.#leaving.has(task.id)) return false;
       if (task.prepared_ahead || !this.#isSchedulable(task.node_id) || isTaskOutdated(task, service, this.view))
         return false;
-      return listTaskVolumes(task).length === 0; // a local volume's data would stay behind
+      // A local volume's data would stay behind.
+      return listTaskVolumes(task).length === 0 || hasOnlyCopiedVolumes(task, service);
     });
     const byNode = Map.groupBy(movable, (task) => task.node_id);
     // The first slots of a stateful service are often its primaries, so they move last.
-    for (const tasks of byNode.values()) tasks.sort((a, b) => a.slot - b.slot);
+    for (const [nodeId, tasks] of byNode) {
+      const [first] = tasks.sort((a, b) => a.slot - b.slot);
+      // One replica stays, so that the node's copy of the data remains in use.
+      if (first && hasOnlyCopiedVolumes(first, service)) tasks.shift();
+      if (tasks.length === 0) byNode.delete(nodeId);
+    }
     return byNode;
   }
 

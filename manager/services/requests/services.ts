@@ -38,6 +38,7 @@ import { planPromotion } from './promotion.js';
 interface ServiceWrite {
   consent: ConsentOptions;
   findQuestions: QuestionFinder | undefined;
+  hasDockerSemantics?: boolean;
   isRollback: boolean;
   skipsBackup: boolean;
 }
@@ -70,7 +71,8 @@ export class ServiceApi {
     const spec = toValidatedSpec(request.spec);
     const id = generateId(this.#random);
     const consent = decodeConsent(request);
-    await this.#write({ consent, findQuestions, isRollback: false, skipsBackup: false }, (view) => {
+    const hasDockerSemantics = request.docker_semantics ?? false;
+    await this.#write({ consent, findQuestions, hasDockerSemantics, isRollback: false, skipsBackup: false }, (view) => {
       const snapshot = { view: refresh(view), now: this.#clock.now() };
       checkClusterForStandby(view, spec);
       return withRoutesChecked(
@@ -78,7 +80,7 @@ export class ServiceApi {
         buildServiceCreation(snapshot, id, spec, {
           author,
           ...readDataConsent(consent, spec),
-          hasDockerSemantics: request.docker_semantics ?? false,
+          hasDockerSemantics,
         }),
       );
     });

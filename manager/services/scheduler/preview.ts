@@ -11,7 +11,7 @@ import { STACK_LABEL } from '../../../model/labels.js';
 import { isInCanaryTrial } from '../../../model/service/canary.js';
 import { getJobSize, isJob, isNewRun, isOneOffJob } from '../../../model/service/mode.js';
 import { joinsStoppedStack } from '../../../model/service/stopped.js';
-import { withSharedVolumes } from '../../../model/volume/default-sharing.js';
+import { withSharing } from '../../../model/volume/default-sharing.js';
 import { getDataNodeId } from '../../../model/volume/sharing.js';
 import type { ServiceDowntime } from '../../../proto/gen/swarm/v1/ServiceDowntime.js';
 import type { PreviewResponse } from '../../../proto/gen/swarm/v1/PreviewResponse.js';
@@ -70,7 +70,7 @@ export function* simulateChanges(
     const requested = buildProposedService(view, input, spec, index);
     const service = withAssumedConsent(
       { view, now },
-      withSharedVolumes(view, view.services.get(requested.id), requested),
+      withSharing(view, view.services.get(requested.id), requested, input.specs),
     );
     const live = spec.mode.replicated ? [...view.tasks.byService(service.id)].filter(isLive).length : 0;
     // At least one new task of each service is simulated, since it reveals requirements that no node meets.

@@ -50,6 +50,7 @@ export interface ServiceInput {
   'restored_hostnames'?: ({[key: string]: string});
   'shared_volumes'?: (string)[];
   'docker_semantics'?: (boolean);
+  'separate_volumes'?: (string)[];
   'app_upgrade'?: (_swarm_v1_AppUpgradeInput | null);
   'former_app_upgrade'?: (_swarm_v1_AppUpgradeInput | null);
 }
@@ -86,6 +87,7 @@ export interface Service {
   'restored_hostnames': ({[key: string]: string});
   'shared_volumes': (string)[];
   'docker_semantics': (boolean);
+  'separate_volumes': (string)[];
   'app_upgrade': (_swarm_v1_AppUpgrade | null);
   'former_app_upgrade': (_swarm_v1_AppUpgrade | null);
 }

@@ -158,6 +158,7 @@ export interface StackRevisionInput {
   'fault'?: (_swarm_v1_StackRevision_FaultInput | null);
   'rollback_within'?: (number | string | Long);
   'confinements'?: ({[key: string]: _swarm_v1_ConfinementInput});
+  'docker_services'?: (string)[];
   'watched_services'?: (string)[];
   'folders'?: (_swarm_v1_FolderVersionInput)[];
   'conversion'?: (_swarm_v1_FolderConversionInput | null);
@@ -200,6 +201,7 @@ export interface StackRevision {
   'fault': (_swarm_v1_StackRevision_Fault | null);
   'rollback_within': (number);
   'confinements': ({[key: string]: _swarm_v1_Confinement});
+  'docker_services': (string)[];
   'watched_services': (string)[];
   'folders': (_swarm_v1_FolderVersion)[];
   'conversion': (_swarm_v1_FolderConversion | null);
