@@ -40,6 +40,7 @@ import { usesDockerSocket } from './socket-mounts.js';
 import { parseRequestTarget } from '../engine/http/target.js';
 import { listenUnix } from './unix-socket.js';
 import { onUpgrade } from '../engine/http/upgrades.js';
+import { toDockerError } from './advice.js';
 import { NEWEST_API_VERSION, formatApiVersion, wantsPlainErrors } from '../engine/versions.js';
 
 export interface DockerApiOptions {
@@ -296,7 +297,8 @@ export class DockerApi {
     if (hasCode(error, 'CANCELLED') && response.destroyed) return;
     if (!(error instanceof SwarmError)) this.#backend.log.error({ err: error, method, url }, 'a request failed');
     if (response.headersSent) return void response.destroy();
-    const apiError = error instanceof SwarmError ? error : swarmError('INTERNAL', { detail: getErrorMessage(error) });
+    const apiError =
+      error instanceof SwarmError ? toDockerError(error) : swarmError('INTERNAL', { detail: getErrorMessage(error) });
     if (wantsPlainErrors(url)) {
       response
         .writeHead(apiError.httpStatus, { 'Content-Type': 'text/plain; charset=utf-8' })

@@ -88,6 +88,15 @@ export const CONVERTS_DATA_LABEL = 'swarm.converts-data';
 /** On a service: "true" if each of its app upgrades is first tried on a copy of its stack. */
 export const REHEARSE_LABEL = 'swarm.rehearse';
 
+/** On a service: the name of its quorum group, or "false". */
+export const QUORUM_LABEL = 'swarm.quorum';
+
+/** Begins the labels of a service that set the policies of its volumes, such as "swarm.volume.data.shared". */
+export const VOLUME_LABEL_PREFIX = 'swarm.volume.';
+
+/** On a service: the names of its labels that come from keys of its stack file, separated by commas. */
+export const DERIVED_LABELS_LABEL = 'swarm-ts.stack.derived-labels';
+
 /** Has no effect. A service that an earlier release has given it keeps it, so that its redeploy changes nothing. */
 export const RETIRED_ROLLBACK_LABEL = 'swarm-ts.update.explicit-rollback';
 

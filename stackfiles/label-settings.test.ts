@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { parseAlertSettings } from '../model/health/labels.js';
+import { DERIVED_LABELS_LABEL } from '../model/labels.js';
 import { formatSetting } from '../model/service/label-settings.js';
 import { renderConfig } from './render.js';
 import { loadFiles, refusal, serviceSpec, web } from './testing/files.js';
@@ -22,7 +23,9 @@ const LABELS_BY_KEY = {
 
 test('a key gives the same service as its label, also after "stack config"', () => {
   for (const [key, labels] of Object.entries(LABELS_BY_KEY)) {
-    const expected = convert(`deploy: {labels: [${labels}]}`);
+    const byLabel = convert(`deploy: {labels: [${labels}]}`);
+    const derived = Object.keys(byLabel.labels).filter((name) => name.startsWith('swarm.'));
+    const expected = { ...byLabel, labels: { ...byLabel.labels, [DERIVED_LABELS_LABEL]: derived.sort().join(',') } };
     assert.deepEqual(convert(key), expected, key);
     assert.deepEqual(serviceSpec(loadFiles({ 'a.yml': renderConfig(load(key).project) })), expected, key);
     assert.deepEqual(load(key).warnings, [], key);

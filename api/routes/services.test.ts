@@ -85,9 +85,9 @@ test('update service: the warnings are those of the swarm command, by the tasks 
     getService: () => Promise.resolve(db),
     getCluster: () => Promise.resolve(makeCluster({ spec: { on_loss: 'empty' } })),
     listVolumes: () => Promise.resolve({ volumes: [] }),
-    preview: () =>
+    preview: ({ specs: [spec] = [] }) =>
       Promise.resolve({
-        services: moves,
+        services: spec?.task_template?.container_spec?.healthcheck ? moves : [],
         ingress_addresses_missing: 0,
         data_problems: [],
         questions: [],

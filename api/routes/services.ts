@@ -6,12 +6,16 @@ import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeServiceSpec, isSameMessage } from '../../proto/objects.js';
 import { watchForPauses } from '../../model/follow/pause.js';
 import { STACK_LABEL } from '../../model/labels.js';
+import type { ProposedChanges, WarningRuleAccess } from '../../model/warnings/proposal.js';
 import { collectWarnings } from '../../model/warnings/rules.js';
 import { withAllRoutes } from '../../model/route/service-routes.js';
 import { createWithDefaultName } from '../../model/service/default-name.js';
+import { computeLabeledFields } from '../../model/service/field-labels.js';
+import { toDockerSyntax } from '../../model/service/label-settings.js';
 import { findReplicaLimitProblem } from '../../model/service/replica-limits.js';
 import { describeStoppedServices } from '../../model/service/stopped.js';
 import type { ServiceSpec } from '../../proto/types.js';
+import { withSwarmCommand } from '../advice.js';
 import { readBody, type ApiExchange, type RouteHandler } from '../exchange.js';
 import { createOkResponse } from '../../engine/http/response.js';
 import { withNewerFields } from '../json/older-clients.js';
@@ -32,17 +36,19 @@ export const inspectService: RouteHandler = async ({ reads, params, query, call,
 };
 
 export const createService: RouteHandler = async (exchange) => {
-  const spec = withRegistryAuth(exchange, parseServiceSpec(await readBody(exchange)));
+  const spec = withLabeledFields(withRegistryAuth(exchange, parseServiceSpec(await readBody(exchange))), null);
   const [cluster, call] = [exchange.cluster(), exchange.call];
-  const listNewPauses = watchStackForPause(exchange, spec.labels?.[STACK_LABEL]);
+  const listNewPauses = watchStackForPause(exchange, spec.labels[STACK_LABEL]);
   const fields = { docker_semantics: true };
   const {
     id: ID,
     spec: stored,
     stopped,
-  } = await (spec.name
-    ? cluster.createService({ ...fields, spec }, call)
-    : createWithDefaultName({ cluster, call }, spec, fields));
+  } = await withSwarmCommand('create', spec, () =>
+    spec.name
+      ? cluster.createService({ ...fields, spec }, call)
+      : createWithDefaultName({ cluster, call }, spec, fields),
+  );
   const Warnings = [
     ...listStopWarnings(stored, stopped),
     ...(await listSpecWarnings(exchange, stored, null)),
@@ -75,20 +81,22 @@ export const updateService: RouteHandler = async (exchange) => {
   const { id, spec: stored, previous_spec } = await cluster().getService({ ref: params.id ?? '' }, call);
   const parsed = parseServiceUpdate(await readBody(exchange), stored, exchange.api);
   const requested = withStoredExtensions(withNewerFields(parsed, stored, exchange.api), stored);
-  const desired = makeServiceSpec(withRegistryAuth(exchange, requested));
+  const desired = withLabeledFields(withRegistryAuth(exchange, requested), stored);
   const resultingSpec = rollback === 'previous' ? (previous_spec ?? stored) : withAllRoutes(desired);
   const listNewPauses = watchStackForPause(exchange, stored.labels[STACK_LABEL]);
   const changeWarnings = await listSpecWarnings(exchange, resultingSpec, stored, rollback === 'previous');
-  const { spec, stopped } = await cluster().updateService(
-    {
-      ref: id,
-      version,
-      spec: desired,
-      rollback: rollback === 'previous',
-      registry_auth_from: authSource === 'previous-spec' ? 'previous_spec' : 'spec',
-      note_reapplied: true,
-    },
-    call,
+  const { spec, stopped } = await withSwarmCommand(rollback === 'previous' ? 'rollback' : 'update', stored, () =>
+    cluster().updateService(
+      {
+        ref: id,
+        version,
+        spec: desired,
+        rollback: rollback === 'previous',
+        registry_auth_from: authSource === 'previous-spec' ? 'previous_spec' : 'spec',
+        note_reapplied: true,
+      },
+      call,
+    ),
   );
   const warnings = [
     ...listStopWarnings(spec, stopped),
@@ -103,6 +111,11 @@ export const removeService: RouteHandler = async ({ cluster, params, call }) => 
   await cluster().removeService({ ref: params.id ?? '' }, call);
   return createOkResponse();
 };
+
+function withLabeledFields(requested: ServiceSpecInput, stored: ServiceSpec | null): ServiceSpec {
+  const spec = makeServiceSpec(requested);
+  return { ...spec, ...computeLabeledFields(spec, stored) };
+}
 
 /** Only the answers to a creation and an update have room for a warning. */
 const watchStackForPause = ({ cluster, call }: ApiExchange, stack: string | undefined): (() => Promise<string[]>) =>
@@ -128,14 +141,31 @@ async function listSpecWarnings(
   isRollback = false,
 ): Promise<string[]> {
   const access = { cluster: cluster(), call };
-  const warnings = await collectWarnings({ services: [{ spec, before: previousSpec }], isRollback }, access);
+  const warnings = await listNewWarnings({ spec, before: previousSpec }, isRollback, access);
   // Downtime is only reported for a service with HTTP routes or `start_first`. With any other update, Docker's users
   // expect downtime, and their scripts do not expect a warning about it.
   const expectsNoDowntime = spec.routes.length > 0 || spec.update_config?.order === 'start_first';
   const downtimes = expectsNoDowntime
     ? await forecastServiceChange(access, { spec, before: previousSpec, isRollback })
     : [];
-  return [...describeDowntimes(downtimes), ...warnings.map(({ text }) => text)];
+  return [...describeDowntimes(downtimes), ...warnings].map(toDockerSyntax);
+}
+
+/**
+ * Docker prints nothing for a release, so a warning comes only with the change that causes it. The backup before an
+ * upgrade is not announced: it is routine, and these clients have no flag that skips it.
+ */
+async function listNewWarnings(
+  { spec, before }: ProposedChanges['services'][number],
+  isRollback: boolean,
+  access: WarningRuleAccess,
+): Promise<string[]> {
+  const listTexts = async (changes: ProposedChanges): Promise<string[]> =>
+    (await collectWarnings(changes, access)).flatMap(({ topic, text }) => (topic === 'upgrades' ? [] : text));
+  const texts = await listTexts({ services: [{ spec, before }], isRollback });
+  if (!before || texts.length === 0) return texts;
+  const standing = await listTexts({ services: [{ spec: before, before }] });
+  return texts.filter((text) => !standing.includes(text));
 }
 
 /**

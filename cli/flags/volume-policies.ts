@@ -5,13 +5,12 @@
 import { swarmError } from '../../lib/errors.js';
 import { DEFAULT_AUTO_RESTORE } from '../../model/volume/auto-restore.js';
 import {
-  hasExplicitPolicy,
   filterMountedPolicies,
   listNamedVolumeSources,
   listOnLossVolumes,
+  withVolumePolicy,
 } from '../../model/volume/policy.js';
-import { makeVolumePolicy } from '../../proto/blank.js';
-import type { ServiceSpec, VolumePolicy } from '../../proto/types.js';
+import type { ServiceSpec } from '../../proto/types.js';
 import { parseChoice } from './units.js';
 
 /**
@@ -31,7 +30,7 @@ export function setOnLoss(spec: ServiceSpec, flag: string, value: string): void 
       : mounted.filter((name) => name === value.slice(0, separator));
   if (sources.length === 0 && value !== '') throw createNotMountedError(flag, value, separator < 0 ? [] : mounted);
   const change = { on_loss, ...(on_loss !== 'restore' && DEFAULT_AUTO_RESTORE) } as const;
-  for (const source of value === '' ? mounted : sources) setPolicy(spec, source, change);
+  for (const source of value === '' ? mounted : sources) spec.volumes = withVolumePolicy(spec.volumes, source, change);
 }
 
 /** `value` is VOLUME, VOLUME=true or VOLUME=false. The mount flags must already be applied. */
@@ -40,14 +39,7 @@ export function setShared(spec: ServiceSpec, flag: string, value: string): void 
   const mounted = listNamedVolumeSources(spec.task_template);
   if (!mounted.includes(source)) throw createNotMountedError(flag, value, mounted);
   const isSeparate = value.endsWith('=false');
-  setPolicy(spec, source, { shared_by_tasks: !isSeparate, separate_copies: isSeparate });
-}
-
-function setPolicy(spec: ServiceSpec, source: string, change: Partial<VolumePolicy>): void {
-  const policy = spec.volumes.find((candidate) => candidate.source === source);
-  if (policy) Object.assign(policy, change);
-  else spec.volumes.push(makeVolumePolicy({ source, ...change }));
-  spec.volumes = spec.volumes.filter(hasExplicitPolicy);
+  spec.volumes = withVolumePolicy(spec.volumes, source, { shared_by_tasks: !isSeparate, separate_copies: isSeparate });
 }
 
 function createNotMountedError(flag: string, value: string, mounted: readonly string[]): Error {

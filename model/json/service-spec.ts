@@ -8,6 +8,7 @@ import type { TaskSpecInput } from '../../proto/gen/swarm/v1/TaskSpec.js';
 import { swarmError } from '../../lib/errors.js';
 import { makeServiceSpec, isSameMessage } from '../../proto/objects.js';
 import type { PortConfig, ServiceSpec } from '../../proto/types.js';
+import { keepDerivedLabels } from '../service/derived-labels.js';
 import { filterMountedPolicies } from '../volume/policy.js';
 
 interface DockerSpec {
@@ -121,6 +122,7 @@ export function withStoredExtensions(requested: ServiceSpecInput, stored: Servic
   const container = requested.task_template?.container_spec ?? {};
   return {
     ...fillFromStored(requested, stored, SERVICE_EXTENSIONS),
+    labels: keepDerivedLabels(requested.labels ?? {}, stored.labels),
     ...(keepsUpdateSettings(requested, stored) && { update_config: stored.update_config }),
     // A volume's policy is dropped together with its mount.
     volumes: requested.volumes ?? filterMountedPolicies(stored.volumes, makeServiceSpec(requested).task_template),

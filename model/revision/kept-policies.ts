@@ -7,6 +7,7 @@ import { isSameMessage } from '../../proto/objects.js';
 import type { ServiceSpec, VolumePolicy } from '../../proto/types.js';
 import { wantsRehearsals } from '../app-upgrade/rehearsal.js';
 import { classifyStorage } from '../directories/storage.js';
+import { mergeVolumeLabels } from '../service/field-labels.js';
 import { DEFAULT_AUTO_RESTORE } from '../volume/auto-restore.js';
 import { findBackupObstacle, findStandbyObstacle, lacksBackupsToRestore } from '../volume/policy-requirements.js';
 import { hasExplicitPolicy, listNamedVolumeSources } from '../volume/policy.js';
@@ -17,13 +18,14 @@ import { hasExplicitPolicy, listNamedVolumeSources } from '../volume/policy.js';
  * are valid, so is the result.
  */
 export function withCurrentPolicies(current: ServiceSpec, earlier: ServiceSpec): ServiceSpec {
-  const isSameVolume = ({ source }: VolumePolicy): boolean =>
+  const isSameVolume = (source: string): boolean =>
     findStorageKind(current, source) === findStorageKind(earlier, source);
-  const returning = earlier.volumes.filter((policy) => !isSameVolume(policy));
+  const returning = earlier.volumes.filter(({ source }) => !isSameVolume(source));
   const needsStackBackup = wantsRehearsals(earlier) || returning.some(reliesOnStackBackup);
   const merged = {
     ...earlier,
-    volumes: [...current.volumes.filter(isSameVolume), ...returning],
+    labels: mergeVolumeLabels(earlier, current, isSameVolume),
+    volumes: [...current.volumes.filter(({ source }) => isSameVolume(source)), ...returning],
     stack_backup: current.stack_backup ?? (needsStackBackup ? earlier.stack_backup : null),
     backup_opt_out: current.backup_opt_out,
   };

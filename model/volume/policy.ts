@@ -4,6 +4,7 @@
  * volume's node is lost: `wait`, `restore` a backup, start `empty`, or `inherit` the cluster's setting. `stack_backup`
  * is the policy for backups of the whole stack.
  */
+import { makeVolumePolicy } from '../../proto/blank.js';
 import { isSameMessage } from '../../proto/objects.js';
 import type { BackupPolicy, ServiceSpec, TaskSpec, VolumePolicy } from '../../proto/types.js';
 import { classifyStorage } from '../directories/storage.js';
@@ -40,6 +41,18 @@ export const hasExplicitPolicy = ({
   separate_copies,
   standby,
 }: VolumePolicy): boolean => on_loss !== 'inherit' || backup !== null || shared_by_tasks || separate_copies || standby;
+
+/** Returns the policies with a change to that of one volume. A policy that sets nothing is dropped. */
+export function withVolumePolicy(
+  policies: readonly VolumePolicy[],
+  source: string,
+  change: Partial<VolumePolicy>,
+): VolumePolicy[] {
+  const all = policies.some((policy) => policy.source === source)
+    ? policies
+    : [...policies, makeVolumePolicy({ source })].sort((a, b) => (a.source < b.source ? -1 : 1));
+  return all.map((policy) => (policy.source === source ? { ...policy, ...change } : policy)).filter(hasExplicitPolicy);
+}
 
 /** Drops the policies of volumes that the tasks do not mount. */
 export function filterMountedPolicies(policies: readonly VolumePolicy[], task: TaskSpec): VolumePolicy[] {

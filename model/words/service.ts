@@ -12,7 +12,7 @@
  */
 import { formatSize } from '../../lib/units.js';
 import { formatQuorum } from '../disruption/members.js';
-import { PRE_DEPLOY_LABEL, STACK_IMAGE_LABEL, STACK_LABEL } from '../labels.js';
+import { DERIVED_LABELS_LABEL, PRE_DEPLOY_LABEL, STACK_IMAGE_LABEL, STACK_LABEL } from '../labels.js';
 import type { BackupPolicy } from '../../proto/gen/swarm/v1/BackupPolicy.js';
 import type { NetworkAttachmentConfig } from '../../proto/gen/swarm/v1/NetworkAttachmentConfig.js';
 import type { Placement } from '../../proto/gen/swarm/v1/Placement.js';
@@ -197,7 +197,7 @@ export const serviceFormat = message<ServiceSpec>({
     'depends_on',
     named(({ service }) => service, dependencyFormat),
   ),
-  labels: at('deploy.labels', mapping(STACK_LABEL, STACK_IMAGE_LABEL, PRE_DEPLOY_LABEL)),
+  labels: at('deploy.labels', mapping(STACK_LABEL, STACK_IMAGE_LABEL, PRE_DEPLOY_LABEL, DERIVED_LABELS_LABEL)),
   update_config: at('deploy.update_config', updateConfigFormat),
   rollback_config: at('deploy.rollback_config', updateConfigFormat),
   rebalance: at(

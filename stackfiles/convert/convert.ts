@@ -5,6 +5,9 @@
  * The "plain" ones among them are not secret.
  */
 import { ROLLOUT_FIELDS, type RolloutField } from '../../model/disruption/default-order.js';
+import { mergeDerivedLabels } from '../../model/service/derived-labels.js';
+import { computeLabeledFields } from '../../model/service/field-labels.js';
+import { makeServiceSpec } from '../../proto/objects.js';
 import type { AutoscaleInput } from '../../proto/gen/swarm/v1/Autoscale.js';
 import type { CanaryInput } from '../../proto/gen/swarm/v1/Canary.js';
 import type { PortConfigInput } from '../../proto/gen/swarm/v1/PortConfig.js';
@@ -64,7 +67,8 @@ export function convertProject(original: Project, stack: string): StackSpecs {
   const { ambiguousEnvFiles } = project.source;
   const plainValues = project.source.stored.listPlainValues();
   const converted = Object.entries(project.services).map(([key, service]) => {
-    const spec = convertService(service, { key, extraAliases: extraAliases.get(key) }, project, stack);
+    const written = convertService(service, { key, extraAliases: extraAliases.get(key) }, project, stack);
+    const spec = { ...written, ...computeLabeledFields(makeServiceSpec(written), null) };
     const usualCondition = endsOnSuccessByDefault(service, spec, plainValues) ? 'on_failure' : undefined;
     // A migration gets one try, as in Compose: a second one could find a schema that the first has half changed.
     const condition = runOnceKeys.has(key) ? 'none' : usualCondition;
@@ -132,8 +136,7 @@ function convertService(
   return {
     name: `${stack}_${names.key}`,
     labels: {
-      ...deploy.labels,
-      ...convertLabelSettings(deploy),
+      ...mergeDerivedLabels(deploy.labels ?? {}, convertLabelSettings(deploy)),
       [STACK_LABEL]: stack,
       [STACK_IMAGE_LABEL]: service.image ?? '',
     },

@@ -8,7 +8,7 @@ import { isSameTaskTemplate } from '../../model/revision/version.js';
 import { parseVariableSecretName } from '../../model/variables/names.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import { matchesImageReference } from '../../model/image/reference.js';
-import { RETIRED_ROLLBACK_LABEL } from '../../model/labels.js';
+import { DERIVED_LABELS_LABEL, RETIRED_ROLLBACK_LABEL } from '../../model/labels.js';
 import { makeServiceSpec, isSameMessage } from '../../proto/objects.js';
 import { mapSecrets } from '../../model/route/secrets.js';
 import { isNewRun, getServiceMode } from '../../model/service/mode.js';
@@ -67,7 +67,8 @@ export function planServices(input: ServicePlanInput): ServiceOperation[] {
     if (failedJobs.has(spec.name)) return { current, spec: withForcedRun(finalSpec) };
     if (!current) return { current, spec: finalSpec };
     const kept = wanted.defaultRestartJobs?.includes(spec.name) ? keepRestartPolicy(finalSpec, current) : finalSpec;
-    return { current, spec: keepDependencies(kept, current, wanted.linkedDependencies?.[spec.name] ?? []) };
+    const linked = keepDependencies(kept, current, wanted.linkedDependencies?.[spec.name] ?? []);
+    return { current, spec: postponeLabelRecord(linked, current) };
   });
   // A pre-deploy job is removed when its owner no longer has the `x-pre-deploy` key, even without `prune`, since the
   // key is just a setting of the owner.
@@ -97,6 +98,13 @@ function keepDependencies(wanted: ServiceSpec, { spec: live }: Service, linked: 
   if (linked.length === 0 || !isNewRun(wanted, live)) return wanted;
   const unlinked = { ...wanted, depends_on: wanted.depends_on.filter(({ service }) => !linked.includes(service)) };
   return isSameMessage(normalizeSpec(unlinked), normalizeSpec(live)) ? unlinked : wanted;
+}
+
+/** A service that lacks the record of its derived labels gets it with its next real change, since any change runs a job. */
+function postponeLabelRecord(wanted: ServiceSpec, { spec: live }: Service): ServiceSpec {
+  const { [DERIVED_LABELS_LABEL]: record, ...labels } = wanted.labels;
+  if (record === undefined || DERIVED_LABELS_LABEL in live.labels) return wanted;
+  return isSameMessage(normalizeSpec({ ...wanted, labels }), normalizeSpec(live)) ? { ...wanted, labels } : wanted;
 }
 
 /** Makes a failed migration run again, since its dependents would otherwise wait forever. */

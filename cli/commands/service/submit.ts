@@ -5,6 +5,7 @@
 import type { SkipBackupOption } from '../../../client/skip-backup.js';
 import { forecastServiceChange } from '../../../model/disruption/forecasts.js';
 import { withAllRoutes } from '../../../model/route/service-routes.js';
+import { computeLabeledFields } from '../../../model/service/field-labels.js';
 import { collectWarnings } from '../../../model/warnings/rules.js';
 import type { Warning } from '../../../model/warnings/warning.js';
 import { isSameMessage } from '../../../proto/objects.js';
@@ -44,6 +45,7 @@ export async function submitService(
   const { spec } = draft;
   const warn = (warnings: readonly Warning[]): void => warnings.forEach((warning) => printWarning(app.io, warning));
   spec.routes = withAllRoutes(spec).routes;
+  Object.assign(spec, computeLabeledFields(spec, current?.spec ?? null));
   const context = createClusterContext(app);
   await resolveReferences(app, spec);
   await resolveNetworks(app, draft);
