@@ -145,6 +145,7 @@ const NEVER_SHOWN = new Set([
   'driver_volumes',
   'written_volumes',
   'anonymous_volumes',
+  'reused_volumes',
   'written_anonymous_volumes',
   'extra_start_time',
   'first_start_time',

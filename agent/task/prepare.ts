@@ -130,7 +130,7 @@ export class TaskPreparer {
     const resolved = [];
     for (const mount of projectMounts?.mounts ?? container_spec.mounts)
       resolved.push(drivers ? await drivers.resolveMount(mount) : mount);
-    const mounts = withAnonymousVolumes(resolved, task.anonymous_volumes);
+    const mounts = withAnonymousVolumes(resolved, [...task.anonymous_volumes, ...task.reused_volumes]);
     const runtime = selectRuntime(task, info());
     const expanded = { ...task, spec: { ...task.spec, container_spec: { ...specWithVariables, mounts, runtime } } };
     const hostContext = {

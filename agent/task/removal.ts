@@ -1,6 +1,5 @@
 /** Removes a task's container, after saving what outlasts it: its logs, its anonymous volumes and SQLite's logs. */
 import { hasCode } from '../../lib/errors.js';
-import { listAnonymousVolumeNames } from '../../model/service/local-volumes.js';
 import type { Task } from '../../proto/types.js';
 import type { Engine } from '../engine/engine.js';
 import type { TaskLogs } from '../kept-logs/kept-logs.js';
@@ -36,7 +35,6 @@ export async function removeTaskContainer(
   const recovery = !task || mayMountSingleFile(task) ? sqlite : undefined;
   await recovery?.recover(id);
   const remove = (options?: { keepVolumes: boolean }): Promise<void> => engine.removeContainer(id, options);
-  await (keptVolumes?.withRetention(id, task?.service_labels ?? {}, remove, task && listAnonymousVolumeNames(task)) ??
-    remove());
+  await (keptVolumes?.withRetention(id, task, remove) ?? remove());
   await recovery?.forget(id);
 }

@@ -123,9 +123,9 @@ export class TaskRunner implements PodTask {
     );
     this.#writeWatcher = new VolumeWriteWatcher(deps, (written_volumes) => this.#amendStatus({ written_volumes }));
     this.#anonymousWatcher = deps.keptVolumes?.watchWrites({
-      container: task.spec.container_spec,
+      getTask: () => this.#task,
       written: status.written_anonymous_volumes,
-      onWritten: (written_anonymous_volumes) => this.#amendStatus({ written_anonymous_volumes }),
+      onWritten: (written_anonymous_volumes) => this.#resendStatus({ ...this.#status, written_anonymous_volumes }),
     });
     this.#writes = new WriteRecorder(deps.journal, deps.clock, task);
     this.#oomKills = new OomKillTracker(deps.clock, status.oom_kills, (oom_kills) => this.#amendStatus({ oom_kills }));
@@ -257,13 +257,12 @@ export class TaskRunner implements PodTask {
   }
   /** Adds fields to the current status, and schedules it to be sent again. */
   #amendStatus(
-    fields: Partial<
-      Pick<TaskStatus, 'driver_volumes' | 'written_volumes' | 'written_anonymous_volumes' | 'oom_kills'> &
-        TaskCheckStatus
-    >,
+    fields: Partial<Pick<TaskStatus, 'driver_volumes' | 'written_volumes' | 'oom_kills'> & TaskCheckStatus>,
   ): void {
     const status = { ...this.#status, ...fields };
-    if (isSameMessage(status, this.#status)) return;
+    if (!isSameMessage(status, this.#status)) this.#resendStatus(status);
+  }
+  #resendStatus(status: TaskStatus): void {
     this.#status = status;
     this.#needsResend = true;
     this.#wakeup.wake();
@@ -286,8 +285,8 @@ export class TaskRunner implements PodTask {
       onDriverVolumes: (driver_volumes) => this.#amendStatus({ driver_volumes }),
       recordStart: () => this.#writes.beforeStart(),
       checkForWrites: async (id) => {
-        // A task that has ended under 0.24.0 has a successor with newer data.
-        if (!isTerminal(this.#status.state)) await this.#anonymousWatcher?.check(id);
+        // The successor of a task that has ended unobserved has newer data.
+        if (!isTerminal(this.#status.state)) await this.#anonymousWatcher?.checkAtExit(id);
         await this.#writeWatcher.check(this.#task);
         await this.#writes.end(this.#status);
       },

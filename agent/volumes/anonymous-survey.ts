@@ -15,6 +15,7 @@ import type { AnonymousVolume } from '../../proto/gen/swarm/v1/AnonymousVolume.j
 import type { ImageVolumes } from '../../proto/gen/swarm/v1/ImageVolumes.js';
 import type { NodeCallHandlers } from '../server/calls.js';
 import { withoutDigest } from '../task/images.js';
+import { scanContent } from './anonymous-content.js';
 import type { RetainedVolumeInfo, VolumeRetainer } from './retained-volumes.js';
 import { inspectTaskVolumes, type TaskAnonymousVolume, type TaskContainerVolumes } from './task-volumes.js';
 import { measureWrites } from './written.js';
@@ -43,8 +44,8 @@ export class AnonymousVolumeScanner {
   };
 
   /**
-   * Lists the anonymous volumes of the running tasks of `services`. Without `services`, lists those of all task
-   * containers, and the retained volumes that hold data worth keeping (`isWanted`).
+   * Lists the anonymous volumes of the running tasks of `services`, with their content. Without `services`, lists those
+   * of all task containers, and the retained volumes that hold data worth keeping (`isWanted`).
    */
   async #list(services: readonly string[] | undefined): Promise<AnonymousVolume[]> {
     const { engine, retainer, clock } = this.#options;
@@ -60,7 +61,7 @@ export class AnonymousVolumeScanner {
     const taskVolumeLists = await Promise.all(
       selected.map(async ({ Id }) => {
         const task = await inspectTaskVolumes(engine, Id);
-        return task ? this.#describe(task, deadline) : [];
+        return task ? this.#describe(task, deadline, services !== undefined) : [];
       }),
     );
     const retained = services
@@ -69,14 +70,21 @@ export class AnonymousVolumeScanner {
     return [...new Map([...retained, ...taskVolumeLists.flat()].map((volume) => [volume.name, volume])).values()];
   }
 
-  #describe(task: TaskContainerVolumes, deadline: Millis): Promise<AnonymousVolume[]> {
+  /** A volume of an earlier task is only listed for its content, since the managers know the rest. */
+  #describe(task: TaskContainerVolumes, deadline: Millis, withContent: boolean): Promise<AnonymousVolume[]> {
     const { service, slot, endedAt } = task;
     const kept_until = endedAt === undefined ? '' : formatRfc3339(getRetentionDeadline({ endedAt }));
-    const describe = async ({ name, folder, target }: TaskAnonymousVolume): Promise<AnonymousVolume> => {
-      const { isWritten, bytes } = await measureWrites(folder, task, () => this.#options.clock.monotonic() > deadline);
-      return { name, node_id: '', service, slot, target, is_written: isWritten, written_bytes: bytes, kept_until };
+    const isLate = (): boolean => this.#options.clock.monotonic() > deadline;
+    const describe = async (volume: TaskAnonymousVolume): Promise<AnonymousVolume> => {
+      const { name, folder, target } = volume;
+      const [written, content] = await Promise.all([
+        task.anonymous.includes(volume) ? measureWrites(folder, task, isLate) : undefined,
+        withContent ? scanContent(volume, task, isLate) : undefined,
+      ]);
+      const findings = { is_written: written?.isWritten ?? false, written_bytes: written?.bytes ?? 0 };
+      return { name, node_id: '', service, slot, target, kept_until, ...findings, ...(content && { content }) };
     };
-    return Promise.all(task.anonymous.map(describe));
+    return Promise.all([...task.anonymous, ...(withContent ? task.adopted : [])].map(describe));
   }
 
   /**

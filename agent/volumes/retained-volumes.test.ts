@@ -7,6 +7,7 @@ import { SERVICE_NAME_LABEL, TASK_LABEL } from '../../engine/labels.js';
 import { formatRfc3339, SimClock, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { silentLog } from '../../lib/log.js';
+import { makeTask } from '../../proto/objects.js';
 import { VolumeRetainer } from './retained-volumes.js';
 
 const HOUR: Millis = 3600_000;
@@ -18,6 +19,8 @@ interface Ended {
   labels?: Record<string, string>;
   /** A volume that it mounts by name. */
   adopts?: string;
+  /** Whether that is a cache of its predecessor. */
+  isReused?: boolean;
 }
 
 const nothing = (): void => undefined;
@@ -49,7 +52,8 @@ async function node(t: TestContext) {
   });
 
   /** Runs a task and removes its container. Returns the names of its volumes. */
-  async function run({ work, life = 1000, labels = {}, adopts }: Ended): Promise<string[]> {
+  async function run({ work, life = 1000, labels = {}, adopts, isReused }: Ended): Promise<string[]> {
+    const reused_volumes = adopts && isReused ? [{ name: adopts, target: '/tmp' }] : [];
     const startedAt = clock.now();
     const own = Object.entries(work).map(([Destination, act]) => {
       const Name = String(++made).padStart(64, '0');
@@ -71,7 +75,7 @@ async function node(t: TestContext) {
       HostConfig: { Mounts: named.map(({ Name }) => ({ Source: Name })) },
       Mounts: [...own, ...named].map((mount) => ({ ...mount, Type: 'volume', Driver: 'local' })),
     };
-    await kept.withRetention('id', labels, ({ keepVolumes }) => {
+    await kept.withRetention('id', makeTask({ service_labels: labels, reused_volumes }), ({ keepVolumes }) => {
       if (!keepVolumes) for (const { Name } of own) removeVolume(Name);
       return Promise.resolve();
     });
@@ -152,6 +156,18 @@ test('a kept volume that a task has mounted by its name is never removed', async
   await clock.advance(2 * limits.anonymous_kept_ms);
   await kept.sweep();
   assert.deepEqual(names(), [adopts]);
+});
+
+test("a reused cache is retained from its last task's end on", async (t) => {
+  const { run, names, clock, kept } = await node(t);
+  const [adopts = ''] = await run({ work: { '/tmp': writes } });
+  await run({ work: {}, adopts, isReused: true, life: limits.anonymous_kept_ms - HOUR });
+  await clock.advance(2 * HOUR);
+  await kept.sweep();
+  assert.deepEqual(names(), [adopts]);
+  await clock.advance(limits.anonymous_kept_ms);
+  await kept.sweep();
+  assert.deepEqual(names(), []);
 });
 
 test('a volume with a damaged record stays, and the others are still removed', async (t) => {

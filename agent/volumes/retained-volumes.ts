@@ -23,6 +23,7 @@ import {
   selectRetainedVolumes,
   type RetainedVolume,
 } from '../../model/volume/anonymous.js';
+import type { Task } from '../../proto/types.js';
 import { AnonymousWriteWatcher, createAnonymousVolumeProbe, type AnonymousWatchTarget } from './anonymous-watch.js';
 import type { VolumeEngine } from './engine.js';
 import { hasMark } from './marks.js';
@@ -48,6 +49,8 @@ export interface RetainedVolumeInfo extends RetainedVolume {
   folder: string;
 }
 
+type RemovedTask = Pick<Task, 'service_labels' | 'anonymous_volumes' | 'reused_volumes'>;
+
 /** Removes a container, and unless `keepVolumes` is set also its anonymous volumes. */
 type RemoveContainer = (options: { keepVolumes: boolean }) => Promise<void>;
 
@@ -69,22 +72,17 @@ export class VolumeRetainer {
   }
 
   /**
-   * Runs `remove` for a task's exited container, and tells it whether to keep the volumes. `slotVolumes` are those that
-   * the task's slot keeps. Throws the errors of `remove`, and ENGINE_UNREACHABLE.
+   * Runs `remove` for a task's exited container, and tells it whether to keep the volumes. `task` is undefined if the
+   * managers no longer know it. Throws the errors of `remove`, and ENGINE_UNREACHABLE.
    */
-  async withRetention(
-    containerId: string,
-    serviceLabels: Record<string, string>,
-    remove: RemoveContainer,
-    slotVolumes: readonly string[] = [],
-  ): Promise<void> {
-    const keepVolumes = await this.#writeRecords(containerId, serviceLabels, slotVolumes).catch((error: unknown) => {
+  async withRetention(containerId: string, task: RemovedTask | undefined, remove: RemoveContainer): Promise<void> {
+    const keepVolumes = await this.#writeRecords(containerId, task).catch((error: unknown) => {
       if (hasCode(error, 'ENGINE_UNREACHABLE')) throw error;
       this.#options.log.warn(
         { container: containerId, err: getErrorMessage(error) },
         'cannot keep its anonymous volumes',
       );
-      return slotVolumes.length > 0;
+      return Boolean(task?.anonymous_volumes.length);
     });
     await remove({ keepVolumes });
     if (keepVolumes) void this.sweep();
@@ -130,19 +128,21 @@ export class VolumeRetainer {
 
   /**
    * Writes the retention records, and returns whether any of the volumes must outlast the container. `task.adopted`
-   * lists the anonymous volumes of earlier tasks that this task has mounted by name. Their records are deleted, so that
-   * these volumes are never removed.
+   * lists the anonymous volumes of earlier tasks that this task has mounted by name. A reused cache is retained from this
+   * task's end on. The records of the others are deleted, so that these volumes are never removed.
    */
-  async #writeRecords(
-    containerId: string,
-    serviceLabels: Record<string, string>,
-    slotVolumes: readonly string[],
-  ): Promise<boolean> {
+  async #writeRecords(containerId: string, removed: RemovedTask | undefined): Promise<boolean> {
+    const { service_labels: serviceLabels = {}, anonymous_volumes = [], reused_volumes = [] } = removed ?? {};
+    const slotVolumes = anonymous_volumes.map(({ name }) => name);
     const { engine, clock } = this.#options;
     const task = await inspectTaskVolumes(engine.client, containerId);
     if (!task) return false;
     const { service, slot, startedAt, endedAt = clock.now() } = task;
-    for (const { folder } of task.adopted) await removeRecord(folder);
+    for (const { name, folder, target } of task.adopted) {
+      const isCache = reused_volumes.some((volume) => volume.name === name) && !slotVolumes.includes(name);
+      const record = { service, slot, target, startedAt, endedAt, writtenBytes: 0, isWanted: true };
+      await (isCache ? renewRecord(folder, record) : removeRecord(folder));
+    }
     const kept = task.anonymous.filter(({ name, folder }) => slotVolumes.includes(name) || hasMark(folder));
     if (kept.length === 0 && getRetentionDeadline({ endedAt }) <= clock.now()) return false;
     const records: RetainedVolumeInfo[] = [];
@@ -223,5 +223,12 @@ const isValidRecord = (record: Partial<RetainedVolume> | null): record is Retain
 
 const writeRecord = (folder: string, record: RetainedVolume): Promise<void> =>
   writeFile(getRecordPath(folder), `${JSON.stringify(record)}\n`, { flush: true });
+
+/** Keeps the first start, since the longer a volume was in use, the longer it is retained. */
+async function renewRecord(folder: string, record: RetainedVolume): Promise<void> {
+  const earlier = await readRecord(folder);
+  if (earlier === 'unreadable') return;
+  await writeRecord(folder, { ...(earlier ?? record), endedAt: Math.max(earlier?.endedAt ?? 0, record.endedAt) });
+}
 
 const removeRecord = (folder: string): Promise<void> => rm(getRecordPath(folder), { force: true });

@@ -1,4 +1,5 @@
 /** Measures what a task has written to a volume, as opposed to the files that were copied there from its image. */
+import type { Stats } from 'node:fs';
 import { lstat, readdir } from 'node:fs/promises';
 import type { Millis } from '../../lib/clock.js';
 import { ignoreVanished } from './tree.js';
@@ -19,14 +20,20 @@ export interface WrittenData {
 const SEPARATOR = Buffer.from('/');
 
 /**
- * Sums the sizes of the files under `rootFolder` that the task has written. The engine copies the image's files into
- * the volume between the container's creation and its start, and keeps their old modification times. So the task's
- * files are those that were modified since the creation, or were created since the start (as by `cp -p`). A `chown`
- * changes neither time. Empty files do not count, since the engine creates them as mount points.
+ * The engine copies the image's files into the volume between the container's creation and its start, and keeps their
+ * old modification times. So the task's files are those that were modified since the creation, or were created since
+ * the start (as by `cp -p`). A `chown` changes neither time.
+ */
+export const isWrittenFile = (stats: Stats, { createdAt, startedAt }: ContainerLifetime): boolean =>
+  stats.isFile() && (stats.mtimeMs >= createdAt || stats.birthtimeMs > startedAt);
+
+/**
+ * Sums the sizes of the files under `rootFolder` that the task has written. Empty files do not count, since the engine
+ * creates them as mount points.
  */
 export async function measureWrites(
   rootFolder: string,
-  { createdAt, startedAt }: ContainerLifetime,
+  lifetime: ContainerLifetime,
   shouldStop: (bytes: number) => boolean,
 ): Promise<WrittenData> {
   let bytes = 0;
@@ -37,7 +44,7 @@ export async function measureWrites(
       const path = Buffer.concat([folder, SEPARATOR, name]);
       const stats = await lstat(path).catch(ignoreVanished);
       if (stats?.isDirectory()) folders.push(path);
-      if (stats?.isFile() && (stats.mtimeMs >= createdAt || stats.birthtimeMs > startedAt)) bytes += stats.size;
+      if (stats && isWrittenFile(stats, lifetime)) bytes += stats.size;
     }
   }
   return { isWritten: bytes > 0, bytes };

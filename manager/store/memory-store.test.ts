@@ -288,6 +288,7 @@ test('an update of a task can change each field that may change, to any value an
     owner_task: { id: 't8', node_id: 'n3' },
     expected_volumes: ['db'],
     anonymous_volumes: [{ name: 'abc', target: '/data' }],
+    reused_volumes: [{ name: 'def', target: '/tmp', content: 'cache' }],
     volume_marks: { db: 'a' },
     excused: true,
     move_failure: 'exit code 1',

@@ -306,6 +306,7 @@ function pickMutableFields(task: Task, now: string): TaskInput {
     expected_volumes: task.expected_volumes,
     volume_marks: task.volume_marks,
     anonymous_volumes: task.anonymous_volumes,
+    reused_volumes: task.reused_volumes,
     excused: task.excused,
     move_failure: task.move_failure,
     awaited_member: task.awaited_member,

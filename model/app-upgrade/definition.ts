@@ -11,6 +11,7 @@ import { isWithin } from '../host-paths/binds.js';
 import { getImageDigest, toFullImageName, withoutDigest } from '../image/reference.js';
 import { ARCHIVE_LABEL, CONVERTS_DATA_LABEL, STACK_LABEL, STANDBY_LABEL } from '../labels.js';
 import { isReproducibleVolume } from '../project/mounts.js';
+import { keepsUnderNewImage } from '../volume/anonymous-content.js';
 import { keepsAnonymousVolume, normalizeMountTarget } from '../volume/anonymous.js';
 import { buildFirstSlotTask } from '../volume/policy.js';
 import { findMemoryStore } from '../volume/write-gaps.js';
@@ -77,7 +78,7 @@ export function holdsConvertibleData(
 ): boolean {
   if (host_folder) return isHostFolder(mount.directory) && isWithin(mount.directory.path, host_folder.path);
   return mount.source === ''
-    ? anonymous?.service === owner.name && anonymous.target === mount.target
+    ? anonymous?.service === owner.name && anonymous.target === mount.target && keepsUnderNewImage(anonymous)
     : name === mount.directory.volume;
 }
 

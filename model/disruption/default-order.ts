@@ -9,7 +9,7 @@ import { leadsToTasks } from '../route/ports.js';
 import { withAllRoutes } from '../route/service-routes.js';
 import { hasHealthOrReadyCheck } from '../service/monitor.js';
 import { hasKeycloakSettings, isKeycloakImage } from './keycloak.js';
-import { findExclusiveResource } from './order.js';
+import { findExclusiveResource, mayExcludeSuccessor } from './order.js';
 
 export const ROLLOUT_FIELDS = ['update_config', 'rollback_config'] as const;
 export type RolloutField = (typeof ROLLOUT_FIELDS)[number];
@@ -28,14 +28,17 @@ export function shouldDefaultToStartFirst(spec: ServiceSpec, isCalled = false): 
 
 /** Whether two tasks of the service can run on one host at once, because they need no exclusive resource. */
 export function canOverlap(spec: ServiceSpec): boolean {
-  const { mounts, devices, project_mounts } = spec.task_template.container_spec;
+  const { container_spec: container } = spec.task_template;
+  const { mounts, devices, project_mounts } = container;
   // Whether a volume holds no state, so that two tasks may share it. That is so if it only has a single file that a
   // deploy has uploaded (`project_mounts`), and no task has written to that file. A write would show as an entry for
   // the volume in `spec.volumes`. Uploaded folders always count as state, because they often get their data later.
   const isUnwritten = (source: string): boolean =>
     !spec.volumes.some((policy) => policy.source === source) &&
     project_mounts.some((mount) => mount.volume === source && mount.file !== '' && mayBeReproducible(mount));
-  const isStateful = mounts.some((mount) => hasState('default_order', mount) && !isUnwritten(mount.source));
+  const isStateful = mounts.some(
+    (mount) => hasState('default_order', mount) && mayExcludeSuccessor(container, mount) && !isUnwritten(mount.source),
+  );
   return devices.length === 0 && !isStateful && !findExclusiveResource(spec, { isUnwritten });
 }
 

@@ -15,8 +15,13 @@ function assess(action: DisruptiveAction, input: ServiceSpecInput, facts: Partia
   return `${kind} ${reason.code}`;
 }
 
-const mounting = (type: 'bind' | 'volume' | 'tmpfs', source: string, read_only = false): ServiceSpecInput => ({
-  task_template: { container_spec: { mounts: [{ type, source, target: '/x', read_only }] } },
+const mounting = (
+  type: 'bind' | 'volume' | 'tmpfs',
+  source: string,
+  read_only = false,
+  target = '/x',
+): ServiceSpecInput => ({
+  task_template: { container_spec: { mounts: [{ type, source, target, read_only }] } },
 });
 const ROUTED = { routes: [{ host: 'a.test', port: 80 }] };
 const THREE = { servingTasks: 3, affectedTasks: 3 };
@@ -27,6 +32,7 @@ test('a task without state moves start-first', () => {
     mounting('tmpfs', ''),
     mounting('volume', 'data', true),
     mounting('volume', 'conf'),
+    mounting('volume', '', false, '/app/node_modules'),
     mounting('bind', '/etc/localtime', true),
     mounting('bind', '/etc/localtime'),
     { update_config: { parallelism: 1, failure_action: 'rollback', order_unset: true } } as const,
@@ -36,7 +42,7 @@ test('a task without state moves start-first', () => {
 
 test('state and a written order make a move stop first', () => {
   assert.equal(assess('move', mounting('volume', 'data')), 'outage volume');
-  assert.equal(assess('move', mounting('volume', '')), 'outage volume');
+  assert.equal(assess('move', mounting('volume', '', false, '/data')), 'outage volume');
   assert.equal(assess('move', mounting('bind', '/srv/data')), 'outage folder');
   assert.equal(assess('move', { endpoint_spec: { ports: [{ publish_mode: 'host' }] } }), 'outage host_port');
   assert.equal(assess('move', { update_config: { order: 'stop_first' } }), 'outage configured');

@@ -33,6 +33,7 @@ export type DowntimeRemedy =
   | 'parallelism'
   | 'start_first'
   | 'start_first_if_shared'
+  | 'cache_volume'
   | 'check_and_start_first'
   | 'room'
   | 'room_and_start_first'
@@ -130,7 +131,8 @@ function chooseRemedy(
   // The service publishes a port in host mode. The new task could start on another node, where the port is free, but
   // clients that connect to the old node would not find it.
   if (exclusiveResource?.code === 'host_port') return 'ingress_port';
-  if (context.exclusion) return undefined;
+  const { exclusion } = context;
+  if (exclusion) return exclusion.code === 'volume' && exclusion.subject?.startsWith('/') ? 'cache_volume' : undefined;
   if (context.lacksRoom) return exclusiveResource ? undefined : 'room_and_start_first';
   if (exclusiveResource) return 'start_first_if_shared';
   // Without a health or readiness check, the old task would stop as soon as the new process exists.

@@ -8,6 +8,7 @@ import { formatCount } from '../../lib/format.js';
 import { formatShortList } from '../../lib/short-list.js';
 import type { AffectedSite } from '../../proto/gen/swarm/v1/AffectedSite.js';
 import type { ServiceDowntime } from '../../proto/gen/swarm/v1/ServiceDowntime.js';
+import { describeAnonymousVolume, formatCacheAdvice } from '../volume/anonymous.js';
 import type { DowntimeAction, DowntimeRemedy } from './downtime.js';
 import { OPT_OUT_ADVICE } from './member-wait.js';
 import type { DisruptionReason } from './order.js';
@@ -32,7 +33,10 @@ const WHEN_BY_ACTION: Phrases<DowntimeAction> = {
 const describeStop = ({ stopped_tasks: count, members }: ServiceDowntime): string =>
   members > 0 ? 'a member stops first' : count > 1 ? `all ${count} tasks stop first` : 'its only task stops first';
 /** A line on several services has no subject if theirs differ. */
-const nameVolume = (subject: string): string => (subject === '' ? 'its volume' : `the volume ${subject}`);
+function nameVolume(subject: string): string {
+  if (subject.startsWith('/')) return describeAnonymousVolume(subject);
+  return subject === '' ? 'its volume' : `the volume ${subject}`;
+}
 const getUpdateOrRollbackWord = ({ action }: ServiceDowntime): string =>
   action === 'rollback' ? 'rollback' : 'update';
 const explainStop =
@@ -48,9 +52,7 @@ const REASONS: Phrases<DisruptionReason['code']> = {
   configured: (downtime) => `${describeStop(downtime)}, by its ${getUpdateOrRollbackWord(downtime)} order`,
   default: describeStop,
   pod: ({ subject }) => `it shares its network with ${subject || 'another service'}`,
-  volume: explainStop(
-    (volume) => `it writes to ${volume.startsWith('/') ? 'a volume without a name' : nameVolume(volume)}`,
-  ),
+  volume: explainStop((volume) => `it writes to ${nameVolume(volume)}`),
   folder: explainStop((folder) => `it writes to ${folder || 'a host folder'}`),
   unchecked_server: explainStop(() => 'it is a database server without a health check'),
   host_port: explainStop((port) => `it has ${port ? `port ${port}` : 'a port'} of its host`),
@@ -84,6 +86,7 @@ const REMEDIES: Phrases<DowntimeRemedy> = {
   parallelism: () => 'To avoid that, set its update parallelism to 1',
   start_first: () => `If two of its tasks may run at once, use ${START_FIRST}`,
   start_first_if_shared: () => `If two of its tasks may write at once, use ${START_FIRST}`,
+  cache_volume: ({ subject }) => formatCacheAdvice([subject || 'PATH']),
   check_and_start_first: () => `If two of its tasks may run at once, use a health check and ${START_FIRST}`,
   room: () => 'To avoid that, make room for a second task',
   room_and_start_first: () => `To avoid that, make room for a second task, and use ${START_FIRST}`,

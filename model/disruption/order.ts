@@ -1,6 +1,7 @@
 /** Decides whether the replacement of a task starts before the old task stops, and why. */
-import type { ServiceSpec } from '../../proto/types.js';
+import type { ContainerSpec, Mount, ServiceSpec } from '../../proto/types.js';
 import { hasState } from '../directories/state.js';
+import { isStorePath } from '../directories/stores.js';
 import { findQuorumGroup } from './members.js';
 
 /** The actions that replace a task. Drains, rebalances and reboots `move` it to another node. */
@@ -11,7 +12,7 @@ export interface DisruptionReason {
     | 'configured' // the specification sets the order
     | 'default' // the user has set no order
     | 'pod' // the task shares a network namespace with other tasks
-    | 'volume' // two tasks must not write to the volume `subject`
+    | 'volume' // two tasks must not write to the volume `subject`, or to the anonymous one at that path
     | 'folder' // two tasks must not write to the host folder `subject`
     | 'unchecked_server' // nothing shows when the new database server accepts connections
     | 'host_port' // the port `subject` is published in host mode
@@ -65,6 +66,10 @@ export function decideTaskOrder(spec: ServiceSpec, action: ReplacingAction, cont
   return { isStartFirst: !exclusiveResource && action === 'move', reason: exclusiveResource ?? { code: 'default' } };
 }
 
+/** An anonymous volume does so only as a store. If its node finds one at another path, that is an `exclusion`. */
+export const mayExcludeSuccessor = (container: ContainerSpec, { type, source, target }: Mount): boolean =>
+  type !== 'volume' || source !== '' || isStorePath(container, target);
+
 /**
  * Returns a resource that two tasks of the service cannot both have. Returns undefined if the service is stateless.
  * `network_owner` names the service whose network namespace the tasks join. A quorum group consists of the members of a
@@ -77,7 +82,8 @@ export function findExclusiveResource(
   const { network_owner: owner, container_spec: container } = spec.task_template;
   if (owner !== '') return { code: 'pod', subject: owner };
   const mount = container.mounts.find(
-    (candidate) => hasState('move_order', candidate) && !isUnwritten(candidate.source),
+    (candidate) =>
+      hasState('move_order', candidate) && mayExcludeSuccessor(container, candidate) && !isUnwritten(candidate.source),
   );
   if (mount) return { code: mount.type === 'bind' ? 'folder' : 'volume', subject: mount.source || mount.target };
   const port = spec.endpoint_spec?.ports.find(({ publish_mode }) => publish_mode === 'host');

@@ -5,3 +5,5 @@
 
 /** From this level on, a service records that Docker's client has created it, or that `migrate` has taken it over. */
 export const DOCKER_SEMANTICS_LEVEL = 25;
+/** From this level on, the records of anonymous volumes have their content, and only stores hold their tasks. */
+export const ANONYMOUS_CONTENT_LEVEL = 25;

@@ -19,6 +19,11 @@ export interface Feature {
 
 export const FEATURES: readonly Feature[] = [
   {
+    name: 'anonymous volumes that hold no task',
+    level: 25,
+    indicators: ['AnonymousOwner.content', 'AnonymousOwner.image', 'AnonymousOwner.is_left'],
+  },
+  {
     name: "volumes with Docker's semantics",
     level: 25,
     indicators: ['Service.docker_semantics', 'StackRevision.docker_services'],

@@ -80,6 +80,8 @@ export function listAnonymousTargets({ task_template }: ServiceSpec, imageVolume
 
 export const RETENTION_DAYS_TEXT = `${limits.anonymous_kept_ms / (24 * 3600_000)} days`;
 
+export const describeAnonymousVolume = (target: string): string => `the anonymous volume at ${target}`;
+
 export const formatCacheAdvice = (targets: readonly string[]): string =>
   `If it is a cache, give the service ${formatSetting('x-cache-volumes', targets)}`;
 

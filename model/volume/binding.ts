@@ -9,6 +9,7 @@ import type { Cluster, OnLoss, Service, ServiceSpec, Task, Volume } from '../../
 import { isReproducibleVolume } from '../project/mounts.js';
 import { hasMounts, listAnonymousVolumeNames, listLocalVolumes, listTaskVolumes } from '../service/local-volumes.js';
 import { isJob, getJobSize } from '../service/mode.js';
+import { isAnonymousStore } from './anonymous-content.js';
 import { isBuiltIn } from './built-in.js';
 import {
   isNamedBySlot,
@@ -83,10 +84,11 @@ export function hasOnlyCopiedVolumes(task: Task, service: SharingService): boole
 /** Whether the task has local data for which its slot waits a while when the node goes down. */
 export function hasAwaitedVolumes(task: Task, { spec, separate_volumes }: SharingService): boolean {
   const ignored = mayRunSeveralReplicas(spec) ? separate_volumes : [];
-  return listTaskVolumes(task).some((source) => !ignored.includes(source));
+  const anonymous_volumes = task.anonymous_volumes.filter(isAnonymousStore);
+  return listTaskVolumes({ ...task, anonymous_volumes }).some((source) => !ignored.includes(source));
 }
 
-const mayRunSeveralReplicas = ({ mode, autoscale }: ServiceSpec): boolean =>
+export const mayRunSeveralReplicas = ({ mode, autoscale }: ServiceSpec): boolean =>
   (mode.replicated?.replicas ?? 0) > 1 || Boolean(autoscale);
 
 /**

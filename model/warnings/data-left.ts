@@ -19,6 +19,8 @@ import { listVolumeNamesOnNode } from '../service/local-volumes.js';
 import { isTerminal } from '../task/state.js';
 import { isBeingMoved } from '../volume/activity.js';
 import { isWalReceiver } from '../volume/archive.js';
+import { isAnonymousStore } from '../volume/anonymous-content.js';
+import { describeAnonymousVolume, formatCacheAdvice } from '../volume/anonymous.js';
 import { resolveOnLossPolicy } from '../volume/binding.js';
 import { previewDrainMoves, type DrainMoves } from '../volume/drain-moves.js';
 import type { MovePreview } from '../../proto/gen/swarm/v1/MovePreview.js';
@@ -176,7 +178,7 @@ async function listDrainWarnings(
   access: DrainAccess,
   { name, node }: NamedNode,
   spec: NodeSpec,
-  { waiting, empty, isMovable }: TaskImpact,
+  { waiting, empty, anonymousStores, isMovable }: TaskImpact,
   records: VolumeRecordsWithMoves,
   moving: readonly string[],
 ): Promise<string[]> {
@@ -190,6 +192,7 @@ async function listDrainWarnings(
   const remedies = canAllMove
     ? [`To take the data along, use ${moveCommand}`]
     : describePartialMove(plan, records, spec.drain_deadline === '' ? shellQuote(name) : undefined);
+  if (anonymousStores.length > 0) remedies.push(formatCacheAdvice([...new Set(anonymousStores)]));
   const unsynced = listBoundVolumesOnNode(node, records.volumes).filter(
     (volume) =>
       isAwaitingStandbySync(volume) &&
@@ -267,12 +270,14 @@ interface TaskImpact {
    */
   waiting: string;
   empty: string;
+  /** The paths of the anonymous volumes for which tasks wait. */
+  anonymousStores: string[];
   /** Whether a volume move could have saved the data of some task in `empty`. */
   isMovable: boolean;
 }
 
 function computeTaskImpact(node: Node, tasks: readonly Task[], records: VolumeRecordsWithMoves): TaskImpact {
-  const impact = { waiting: [] as string[], empty: [] as string[], isMovable: false };
+  const impact = { waiting: [] as string[], empty: [] as string[], anonymousStores: [] as string[], isMovable: false };
   // Skip WAL receivers: the next receiver gets the WAL that it needs from its database.
   for (const task of tasks.filter(
     (candidate) => willBeReplaced(candidate) && !isWalReceiver(candidate.service_labels),
@@ -287,7 +292,13 @@ function computeTaskImpact(node: Node, tasks: readonly Task[], records: VolumeRe
     const bound = boundVolumes.filter(({ name }) => staying.includes(name));
     if (staying.length === 0) continue;
     const waits = bound.some((volume) => resolveOnLossPolicy(volume, records.cluster) !== 'empty');
-    impact[waits ? 'waiting' : 'empty'].push(`${task.service_name}.${task.slot} (${staying.join(', ')})`);
+    const labels = staying.map((name) => {
+      const target = task.anonymous_volumes.find((volume) => volume.name === name)?.target;
+      return target === undefined ? name : describeAnonymousVolume(target);
+    });
+    impact[waits ? 'waiting' : 'empty'].push(`${task.service_name}.${task.slot} (${labels.join(', ')})`);
+    if (waits)
+      impact.anonymousStores.push(...task.anonymous_volumes.filter(isAnonymousStore).map(({ target }) => target));
     impact.isMovable ||= !waits && bound.length > 0;
   }
   return { ...impact, waiting: impact.waiting.sort().join('; '), empty: impact.empty.sort().join('; ') };

@@ -9,6 +9,7 @@ import { truncateToBytes } from '../../../lib/truncate.js';
 import { swarmError, type SwarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { TASK_STATE_ORDER } from '../../../model/task/state.js';
+import { ANONYMOUS_CONTENTS } from '../../../model/volume/anonymous-content.js';
 import { isAnonymousName } from '../../../model/volume/anonymous.js';
 import {
   address,
@@ -251,7 +252,11 @@ const taskStatusRule = fields<TaskStatus>({
   driver_volumes: list(statusText, limits.task_driver_volumes_max),
   written_volumes: list(statusText, limits.project_mounts_max),
   written_anonymous_volumes: list(
-    fields<AnonymousMount>({ name: rule('the name of an anonymous volume', isAnonymousName), target: statusText }),
+    fields<AnonymousMount>({
+      name: rule('the name of an anonymous volume', isAnonymousName),
+      target: statusText,
+      content: optional(oneOf(ANONYMOUS_CONTENTS)),
+    }),
     limits.task_anonymous_volumes_max,
   ),
   start_overrun: nonNegative,

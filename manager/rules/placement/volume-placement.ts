@@ -11,6 +11,7 @@ import { listHostBinds } from '../../../model/host-paths/binds.js';
 import type { TaskError } from '../../../model/reasons.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
+import { isAnonymousStore } from '../../../model/volume/anonymous-content.js';
 import { hasOnlyCopiedVolumes, listVolumeBindings } from '../../../model/volume/binding.js';
 import { findCopyOnNode, isForkedCopy, markSplit, markStale, withTrueCopy } from '../../../model/volume/copies.js';
 import { listFolderRecords, listRecordNames, listRecordsUsedByTask } from '../../../model/volume/host-folder.js';
@@ -60,6 +61,10 @@ interface VolumeBinding extends LocatedVolumeNeed {
   /** The node with the data, or undefined if there is no data yet. */
   home: string | undefined;
 }
+
+/** On another node, the task does not mount such a volume at all (`selectVolumesOnNode`), so no second copy arises. */
+const mayStayBehind = ({ volume, isStrict }: VolumeBinding): boolean =>
+  volume.anonymous !== null && !isAnonymousStore(volume.anonymous) && !isStrict;
 
 export class VolumePlacement {
   readonly delay: PlacementDelay | undefined;
@@ -257,9 +262,9 @@ export class VolumePlacement {
    * only with the volume option `x-on-loss: empty` (the task may start without its data). A task with `follows` set
    * waits for its predecessor to end.
    */
-  #startsBesidePredecessor({ volume, name, isStrict, hasPeers }: VolumeBinding): boolean {
+  #startsBesidePredecessor({ volume, name, isStrict, hasPeers, isShared }: VolumeBinding): boolean {
     const task = this.#task;
-    if (isStrict || hasPeers || task.follows !== '') return false;
+    if (isStrict || hasPeers || isShared || task.follows !== '') return false;
     return listTasksOnTrueCopy(this.#view, volume).some(
       (old) =>
         old.service_id === task.service_id &&
@@ -276,7 +281,7 @@ export class VolumePlacement {
 
   #findRejection(binding: VolumeBinding, nodeId: string): string | undefined {
     const { volume, name, home, isStrict } = binding;
-    if (nodeId === home) return undefined;
+    if (nodeId === home || mayStayBehind(binding)) return undefined;
     const { state, cause, successor } = findCopyOnNode(volume, nodeId) ?? {};
     if (state === 'stale' || successor) return `its copy of volume ${name} is stale`;
     if (isStrict && home)
@@ -299,7 +304,7 @@ export class VolumePlacement {
   /** Returns the record as it must be once the task is assigned to the node. */
   #withAssignment(binding: VolumeBinding, nodeId: string, now: string): Volume {
     const { volume, home, hasPeers } = binding;
-    if (nodeId === volume.node_id) return volume;
+    if (nodeId === volume.node_id || mayStayBehind(binding)) return volume;
     if (this.#mayTakeCopy(volume, nodeId)) return withTrueCopy(volume, { nodeId, oldCopy: markStale(now), now });
     if (this.#explainStayingPeers(binding, nodeId) !== undefined) return volume; // the task stays on its fork
     const cause = hasPeers ? 'left' : 'forked';

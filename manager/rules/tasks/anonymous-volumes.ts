@@ -1,36 +1,95 @@
 /**
- * Decides which anonymous volumes a slot keeps. A node reports those that a task has written to. Each then gets a
- * `Volume` record that names the slot, and the slot's later tasks mount it by its name. So it is placed, moved and
- * backed up like any local volume, and no specification changes. Pure.
+ * Decides which anonymous volumes a slot keeps. A node reports those that a task has written to. Each that may have
+ * data then gets a `Volume` record that names the slot, and the slot's later tasks mount it by its name. So it is
+ * placed, moved and backed up like any local volume, and no specification changes. Pure.
  */
+import { isSchedulable } from '../../../model/node/schedulable.js';
 import { isDesiredToRun, isTerminal } from '../../../model/task/state.js';
+import {
+  isAnonymousStore,
+  isSameImage,
+  keepsUnderNewImage,
+  mayBeData,
+} from '../../../model/volume/anonymous-content.js';
 import { allowsAnonymousVolume, keepsAnonymousVolume, wantsAnonymousData } from '../../../model/volume/anonymous.js';
 import type { AnonymousMount } from '../../../proto/gen/swarm/v1/AnonymousMount.js';
-import type { ServiceSpec, SetVolume, Task, Volume } from '../../../proto/types.js';
+import type { AnonymousOwner } from '../../../proto/gen/swarm/v1/AnonymousOwner.js';
+import type { ServiceSpec, SetVolume, Task, TaskSpec, Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 
 type SlotPlace = Partial<Pick<Task, 'slot' | 'node_id'>>;
+type SlotRecord = Volume & { anonymous: AnonymousOwner };
 
-/** Returns the records of the slot's volumes by their paths. */
-function findSlotRecords(view: StoreView, service: string, { slot = 0, node_id }: SlotPlace): Map<string, Volume> {
-  const records = new Map<string, Volume>();
-  for (const volume of view.volumes.byOwner(service))
-    if (volume.anonymous?.slot === slot && (slot !== 0 || volume.node_id === node_id))
-      records.set(volume.anonymous.target, volume);
-  return records;
+/** Returns all records of the slot, also those for other images. */
+const listSlotRecords = (view: StoreView, service: string, { slot = 0, node_id }: SlotPlace): SlotRecord[] =>
+  [...view.volumes.byOwner(service)]
+    .filter(
+      (volume): volume is SlotRecord => volume.anonymous?.slot === slot && (slot !== 0 || volume.node_id === node_id),
+    )
+    .filter(({ anonymous }) => mayBeData(anonymous) && !anonymous.is_left);
+
+export const suitsImage = (owner: AnonymousOwner, { container_spec: { image } }: TaskSpec): boolean =>
+  keepsUnderNewImage(owner) || owner.image === undefined || isSameImage(owner.image, image);
+
+/**
+ * Returns the records of the slot's volumes for a task with this template, by their paths. A rollback thus returns to
+ * the volume that its image had. Of several for one path, a store comes first, and then the newest.
+ */
+function findSlotRecords(
+  view: StoreView,
+  service: string,
+  template: TaskSpec,
+  place: SlotPlace,
+): Map<string, SlotRecord> {
+  const rank = ({ anonymous }: SlotRecord): number => Number(isAnonymousStore(anonymous));
+  const records = listSlotRecords(view, service, place)
+    .filter(({ anonymous }) => suitsImage(anonymous, template))
+    .sort((a, b) => rank(a) - rank(b) || a.created_at.localeCompare(b.created_at));
+  return new Map(records.map((record) => [record.anonymous.target, record]));
 }
+
+export const toAnonymousMount = (name: string, { target, content }: AnonymousOwner): AnonymousMount => ({
+  name,
+  target,
+  ...(content && { content }),
+});
 
 /** Returns the volumes that a task with this specification gets in the slot. */
 export const listSlotAnonymousVolumes = (view: StoreView, spec: ServiceSpec, place: SlotPlace): AnonymousMount[] =>
-  [...findSlotRecords(view, spec.name, place)].flatMap(([target, { name }]) =>
-    keepsAnonymousVolume(spec, target) ? { name, target } : [],
+  [...findSlotRecords(view, spec.name, spec.task_template, place)].flatMap(([target, { name, anonymous }]) =>
+    keepsAnonymousVolume(spec, target) ? toAnonymousMount(name, anonymous) : [],
   );
 
+/** Returns the records of the slot's volumes that the task does not have. */
+const listLackingRecords = (view: StoreView, spec: ServiceSpec, task: Task): SlotRecord[] =>
+  [...findSlotRecords(view, spec.name, task.spec, task).values()].filter(
+    ({ name, anonymous: { target } }) =>
+      !hasVolume(task, name) && keepsAnonymousVolume({ ...spec, task_template: task.spec }, target),
+  );
+
+/**
+ * Whether a successor would get the volume. One that is no store is not worth another attempt if the scheduler has
+ * already sent the task to another node, or if the task has data of its own.
+ */
+function isWorthRestart(view: StoreView, task: Task, { anonymous, node_id }: SlotRecord): boolean {
+  if (isAnonymousStore(anonymous)) return true;
+  const node = view.nodes.get(node_id);
+  const mayGoThere =
+    node !== undefined && isSchedulable(node) && (task.node_id === node_id || task.data_node_id === '');
+  return mayGoThere && !task.anonymous_volumes.some(({ target }) => target === anonymous.target);
+}
+
 /** Whether the task was created before its slot got a volume, as when its predecessor wrote only at its end. */
-export function lacksAnonymousVolume(task: Task, spec: ServiceSpec, view: StoreView): boolean {
-  if (task.canary) return false;
-  const needed = listSlotAnonymousVolumes(view, { ...spec, task_template: task.spec }, task);
-  return needed.some(({ name }) => !hasVolume(task, name));
+export const lacksAnonymousVolume = (task: Task, spec: ServiceSpec, view: StoreView): boolean =>
+  !task.canary && listLackingRecords(view, spec, task).some((record) => isWorthRestart(view, task, record));
+
+/** Returns the records of the volumes without which the task has taken over its slot. No later task returns to them. */
+export function listLeftRecords(view: StoreView, spec: ServiceSpec, task: Task, slotTasks: readonly Task[]): Volume[] {
+  if (task.canary || task.desired_state !== 'running' || task.status.state !== 'running') return [];
+  const isInUse = (name: string): boolean => slotTasks.some((each) => isDesiredToRun(each) && hasVolume(each, name));
+  return listLackingRecords(view, spec, task)
+    .filter((record) => !isWorthRestart(view, task, record) && !isInUse(record.name))
+    .map((record) => ({ ...record, anonymous: { ...record.anonymous, is_left: true } }));
 }
 
 const hasVolume = ({ anonymous_volumes }: Task, name: string): boolean =>
@@ -48,14 +107,16 @@ export function findNewAnonymousVolumes(
   if (!slotTasks.some(hasReportedVolumes)) return found;
   const claimed = new Set<string>();
   for (const task of listDataHolders(view, slotTasks)) {
-    const records = findSlotRecords(view, spec.name, task);
-    for (const volume of task.status.written_anonymous_volumes) {
+    const records = findSlotRecords(view, spec.name, task.spec, task);
+    for (const volume of task.status.written_anonymous_volumes.filter(mayBeData)) {
       const { name, target } = volume;
       const isWanted = wantsAnonymousData(spec, target) && allowsAnonymousVolume(task.spec, target);
       if (!isWanted || hasVolume(task, name) || claimed.has(target)) continue;
       const record = view.volumes.get(name);
       const isFree = !record || (!record.anonymous && record.node_id === task.node_id);
-      if (records.has(target) ? records.get(target) !== record : !isFree) continue;
+      const kept = records.get(target);
+      const isSecondStore = kept && isAnonymousStore(kept.anonymous) && isAnonymousStore(volume);
+      if (!(record && kept === record) && (isSecondStore || !isFree)) continue;
       claimed.add(target);
       found.getOrInsertComputed(task, () => []).push(volume);
     }
@@ -71,7 +132,7 @@ export interface DisplacedVolume {
 }
 
 /**
- * Two tasks of a slot may both write for the first time while they run side by side, and only one volume can go on.
+ * Two tasks of a slot may both write for the first time while they run side by side, and only one store can go on.
  * Returns the other one, unless the record has it already.
  */
 export function findDisplacedVolumes(
@@ -82,9 +143,13 @@ export function findDisplacedVolumes(
   const others = slotTasks
     .filter((task) => !task.canary && task.running_since !== '' && view.nodes.get(task.node_id))
     .flatMap((task) =>
-      task.status.written_anonymous_volumes.flatMap((volume) => {
-        const record = findSlotRecords(view, spec.name, task).get(volume.target);
-        const isOther = record && !view.volumes.get(volume.name) && keepsAnonymousVolume(spec, volume.target);
+      task.status.written_anonymous_volumes.filter(isAnonymousStore).flatMap((volume) => {
+        const record = findSlotRecords(view, spec.name, task.spec, task).get(volume.target);
+        const isOther =
+          record &&
+          isAnonymousStore(record.anonymous) &&
+          !view.volumes.get(volume.name) &&
+          keepsAnonymousVolume(spec, volume.target);
         return isOther ? { task, volume, record } : [];
       }),
     );
@@ -103,11 +168,11 @@ export function listVolumeHolders(view: StoreView, spec: ServiceSpec, slotTasks:
   if (!slotTasks.some(hasReportedVolumes)) return [];
   const hasNewReport = (task: Task): boolean =>
     task.status.written_anonymous_volumes.some(
-      ({ name, target }) => wantsAnonymousData(spec, target) && !hasVolume(task, name),
+      (volume) => mayBeData(volume) && wantsAnonymousData(spec, volume.target) && !hasVolume(task, volume.name),
     );
   const hasSplitVolume = (task: Task): boolean =>
     task.anonymous_volumes.some(({ name, target }) =>
-      findSlotRecords(view, spec.name, task)
+      findSlotRecords(view, spec.name, task.spec, task)
         .get(target)
         ?.copies.some((copy) => copy.name === name && copy.state === 'split'),
     );
@@ -138,9 +203,11 @@ export function listRestoredOwners(view: StoreView, restored: readonly SetVolume
   return restored.flatMap(({ id, anonymous }) => {
     const record = view.volumes.get(id);
     if (!record || !anonymous) return [];
-    const { service, slot, target } = anonymous;
-    const present = findSlotRecords(view, service, { slot, node_id: record.node_id }).get(target);
-    if (present && restored.some((other) => other.id === present.id)) return [];
-    return [...(present ? [{ ...present, anonymous: null }] : []), { ...record, anonymous }];
+    const present = listSlotRecords(view, anonymous.service, { slot: anonymous.slot, node_id: record.node_id }).filter(
+      (other) => other.anonymous.target === anonymous.target && !restored.some((each) => each.id === other.id),
+    );
+    // The restored services may name their images otherwise, or keep newer ones. Their tasks must get the data anyway.
+    const { image: _, ...owner } = anonymous;
+    return [...present.map((other) => ({ ...other, anonymous: null })), { ...record, anonymous: owner }];
   });
 }

@@ -48,7 +48,9 @@ export function listVolumeNeeds(task: MountingTask, service: Service, view: Stor
     const { name, volume } = binding;
     const isStrict = requiresTrueCopy(binding, task, spec, view);
     const hasPeers = !isStrict && volume !== undefined && listBoundServices(view, volume).some(isPeer);
-    return { ...binding, isStrict, hasPeers, isShared: sharesVolumeName(spec, name, task) };
+    // Two tasks of one image do each other no harm in a folder of uploads.
+    const isShared = sharesVolumeName(spec, name, task) || volume?.anonymous?.content === 'files';
+    return { ...binding, isStrict, hasPeers, isShared };
   });
 }
 

@@ -11,6 +11,7 @@ import {
   findStackBackupPolicy,
   resolveStackBackup,
 } from '../../../model/stack/backup.js';
+import { getAnonymousOnLoss } from '../../../model/volume/anonymous-content.js';
 import { mergeAutoRestoreSettings } from '../../../model/volume/auto-restore.js';
 import { isSharedBy, resolveSharing } from '../../../model/volume/binding.js';
 import { isBuiltIn } from '../../../model/volume/built-in.js';
@@ -54,7 +55,12 @@ export function mergeVolumePolicies(view: StoreView, consumers: readonly VolumeC
   const [inherited = null] = listCoverings(view, ordered, name).map(({ spec, policy }) =>
     buildInheritedPolicy(policy, spec.name),
   );
-  const onLoss = ON_LOSS_BY_SAFETY.find((choice) => requested.some(({ on_loss }) => on_loss === choice)) ?? 'inherit';
+  const anonymous = consumers
+    .flatMap(({ sample }) => sample.anonymous_volumes ?? [])
+    .find((each) => each.name === name);
+  const onLoss =
+    ON_LOSS_BY_SAFETY.find((choice) => requested.some(({ on_loss }) => on_loss === choice)) ??
+    (anonymous ? getAnonymousOnLoss(anonymous) : 'inherit');
   return makeVolumePolicy({
     on_loss: onLoss,
     ...mergeAutoRestoreSettings(requested.filter(({ on_loss }) => on_loss === onLoss)),

@@ -21,6 +21,7 @@ import type { TaskError } from '../../../model/reasons.js';
 import { hasMounts, listLocalVolumes } from '../../../model/service/local-volumes.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import { isBeingMoved } from '../../../model/volume/activity.js';
+import { isAnonymousStore } from '../../../model/volume/anonymous-content.js';
 import { keepsAnonymousVolume } from '../../../model/volume/anonymous.js';
 import { resolveOnLossPolicy, listVolumesUsedByTask } from '../../../model/volume/binding.js';
 import { hasReplacedCopyOnNode } from '../../../model/volume/copies.js';
@@ -102,8 +103,8 @@ export function isDecidedByRecords(task: Task, nodeId: string, service: Service,
 export function findWriteConflict(old: Task, service: Service, view: StoreView): DisruptionReason | undefined {
   if (!hasMounts(old)) return undefined;
   const next = withCurrentTemplate(old, service);
-  const [anonymous] = next.anonymous_volumes ?? [];
-  if (anonymous) return { code: 'volume', subject: anonymous.name };
+  const store = next.anonymous_volumes?.find(isAnonymousStore);
+  if (store) return { code: 'volume', subject: store.target };
   const need = listVolumeNeeds(next, service, view).find(
     ({ name, isStrict, hasPeers, isShared }) => (isStrict || hasPeers) && !isShared && bothWrite(old, next, name),
   );

@@ -7,6 +7,7 @@ import { capitalize } from '../../../lib/human.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import type { TaskError } from '../../../model/reasons.js';
 import { isRelocating } from '../../../model/volume/activity.js';
+import { describeAnonymousVolume, formatCacheAdvice } from '../../../model/volume/anonymous.js';
 import { getRestoreWait } from '../../../model/volume/auto-restore.js';
 import { findCopyOnNode, hasDivergedCopyOnNode } from '../../../model/volume/copies.js';
 import { listVolumeDoubts, listRecoveryOptions } from '../../../model/volume/doubts.js';
@@ -19,7 +20,8 @@ import type { StoreView } from '../../store/types.js';
 import { formatStoredVolumeRef, formatNodeName } from './find.js';
 import { adviseOnSplitCopy } from './split-advice.js';
 
-const formatSubject = ({ name, host_folder }: Volume): string => host_folder?.path ?? `volume ${name}`;
+const formatSubject = ({ name, host_folder, anonymous }: Volume): string =>
+  anonymous ? describeAnonymousVolume(anonymous.target) : (host_folder?.path ?? `volume ${name}`);
 
 export const createHoldStopError = (volume: Volume): TaskError => ({
   err: `stopped for ${describeCurrentOperation(volume)} of ${formatSubject(volume)}`,
@@ -46,8 +48,8 @@ export const createReplacedCopyError = ({ name }: Pick<Volume, 'name'>): TaskErr
 });
 
 /** Returns for example "volume db is on node host-1". */
-export const describeVolumeLocation = (view: StoreView, { name, node_id }: Volume): string =>
-  `volume ${name} is on node ${formatNodeName(view, node_id)}`;
+export const describeVolumeLocation = (view: StoreView, volume: Volume): string =>
+  `${formatSubject(volume)} is on node ${formatNodeName(view, volume.node_id)}`;
 
 /** Returns why `swarm volume move` would be refused now. `nodeId` is the destination, by default any node. */
 export type MoveRefusalCheck = (volume: Volume, nodeId?: string) => string | undefined;
@@ -94,7 +96,10 @@ export function createNodeUnsuitableError(
 
 function createWaitError(view: StoreView, volume: Volume, rejections: readonly string[], remedies: string): TaskError {
   const nodeProblem = describeNodeProblem(view.nodes.get(volume.node_id), rejections);
-  const advice = isRelocating(volume) ? `Waiting for ${describeCurrentOperation(volume)} of the volume` : remedies;
+  const cacheAdvice = volume.anonymous ? `. ${formatCacheAdvice([volume.anonymous.target])}` : '';
+  const advice = isRelocating(volume)
+    ? `Waiting for ${describeCurrentOperation(volume)} of the volume`
+    : remedies + cacheAdvice;
   return {
     err: `${describeVolumeLocation(view, volume)}, which ${nodeProblem}. ${advice}`,
     reason_code: 'awaits_volume',

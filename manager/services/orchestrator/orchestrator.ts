@@ -145,7 +145,8 @@ export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
     const { old, object: task } = event;
     if (task.desired_state !== old.desired_state || task.draining?.since !== old.draining?.since) return true;
     if (HEALTH_FIELDS.some((key) => task.status[key] !== old.status[key]) || isPortOverdue(task)) return true;
-    if (task.status.written_anonymous_volumes.length !== old.status.written_anonymous_volumes.length) return true;
+    if (!isSameMessage(task.status.written_anonymous_volumes, old.status.written_anonymous_volumes)) return true;
+    if (task.data_node_id !== '' && task.status.state === 'running' && old.status.state !== 'running') return true;
     if (task.canary && task.status.unheard !== old.status.unheard) return true;
     if (task.relocation?.requested_at !== old.relocation?.requested_at) return true;
     if (task.status.state === 'new' && task.networks.length !== old.networks.length) return true;

@@ -27,6 +27,7 @@ import { STOPPED_FIRST, type ReconcilePlan, type TaskSlot } from '../../rules/ta
 import { listPodPeerTasks } from '../../rules/tasks/pods.js';
 import { summarizeSlotHistory, computeTrialPeriod } from '../../rules/tasks/track-record.js';
 import { isReplacedAfterDelay, hasAttemptLimit, computeRestartTime, shouldRestart } from '../../rules/tasks/restart.js';
+import { findReusedVolumes } from '../../rules/tasks/reused-volumes.js';
 import { resolveSlotVersion } from '../../rules/tasks/slot-version.js';
 import {
   computeNodeWaitDeadline,
@@ -170,8 +171,9 @@ function createSlotTask(
     data_node_id: findSlotDataNode(tasks, service, view),
     follows,
   } as const;
-  if (prepared) plan.activate(prepared, settings);
-  else plan.createTask(createTask(plan, service, place, settings), blocker);
+  if (prepared) return plan.activate(prepared, settings);
+  const reused = old && follows === '' ? undefined : findReusedVolumes(view, service, tasks, settings);
+  plan.createTask({ ...createTask(plan, service, place, settings), ...reused }, blocker);
 }
 
 /**

@@ -1,6 +1,6 @@
 /**
- * Asks before a change leaves the data of anonymous volumes behind: another mount takes their path, or their service
- * gets another name.
+ * Asks before a change leaves the data of anonymous volumes behind: another mount takes their path, their service
+ * gets another name, or a new image gets a new volume.
  */
 import { formatShortList } from '../../../lib/short-list.js';
 import { hasBuiltImage, haveSameCommand, haveSameImage } from '../../../model/directories/programs.js';
@@ -19,16 +19,24 @@ import {
   normalizeMountTarget,
   RETENTION_DAYS_TEXT,
 } from '../../../model/volume/anonymous.js';
-import { findMemoryStore } from '../../../model/volume/write-gaps.js';
+import {
+  isSameImage,
+  keepsUnderNewImage,
+  mayBeData,
+  mayHaveOnlySnapshot,
+  resolveContent,
+  selectMoreValuable,
+} from '../../../model/volume/anonymous-content.js';
 import { hasLocalData, listAllowedNodes, mayHaveBeenFilled } from '../../../model/warnings/volume-context.js';
 import type { AnonymousVolume } from '../../../proto/gen/swarm/v1/AnonymousVolume.js';
 import { isSameMessage } from '../../../proto/objects.js';
-import type { ServiceSpec } from '../../../proto/types.js';
+import type { ServiceSpec, Volume } from '../../../proto/types.js';
+import { suitsImage } from '../../rules/tasks/anonymous-volumes.js';
 import { withStoredIds } from '../../rules/validate/against-stored.js';
 import type { StoreView } from '../../store/types.js';
 import type { QuestionRule } from './context.js';
 
-type WrittenVolume = Pick<AnonymousVolume, 'name' | 'node_id' | 'target' | 'written_bytes'>;
+type WrittenVolume = Pick<AnonymousVolume, 'name' | 'node_id' | 'target' | 'written_bytes' | 'content'>;
 
 interface Replacement {
   spec: ServiceSpec;
@@ -59,13 +67,17 @@ export const findLeftAnonymousData: QuestionRule = async (proposal, { view, clus
     const { spec, former, replacesAll } = replacement;
     const keptNodes = replacesAll ? [] : listAllowedNodes(spec, { nodes: [...view.nodes.values()] });
     const reported = volumes.filter(
-      ({ service, is_written, target }) => service === former.name && is_written && !isDispensable(spec, target),
+      ({ service, is_written, content, target }) =>
+        service === former.name && (is_written || content) && !isDispensable(spec, target),
     );
-    const kept = listKeptVolumes(view, replacement).filter(({ name }) => !reported.some((each) => each.name === name));
     // A new service may bring data of its own, or mount the anonymous volume by its name.
     const isUpdate = view.services.byName(spec.name) !== undefined;
-    const written = [...reported, ...kept]
-      .filter(({ target }) => !keepsVolume(replacement, target))
+    const written = mergeFindings(former, reported, listKeptVolumes(view, replacement))
+      .filter((volume) =>
+        keepsVolume(replacement, volume.target)
+          ? needsConsentForImage(view, proposal, replacement, volume)
+          : mayBeData(volume),
+      )
       .filter(({ node_id }) => !keptNodes.some(({ id }) => id === node_id))
       .filter(
         ({ target }) => isUpdate || ![...view.volumes.byName(findNamedVolume(spec, target))].some(mayHaveBeenFilled),
@@ -75,6 +87,41 @@ export const findLeftAnonymousData: QuestionRule = async (proposal, { view, clus
     );
   });
 };
+
+/** A record has what earlier tasks have written, and a node's answer what the present one has written until now. */
+function mergeFindings(
+  { task_template: { container_spec } }: ServiceSpec,
+  reported: readonly WrittenVolume[],
+  kept: readonly WrittenVolume[],
+): WrittenVolume[] {
+  const merged = reported.map(({ content: found, ...volume }): WrittenVolume => {
+    const record = kept.find(({ name }) => name === volume.name);
+    const target = normalizeMountTarget(volume.target);
+    if (!found || (record && !record.content)) return { ...volume, target };
+    const content = selectMoreValuable(resolveContent(container_spec, target, found), record?.content);
+    return { ...volume, target, content };
+  });
+  return [...merged, ...kept.filter(({ name }) => !reported.some((each) => each.name === name))];
+}
+
+/**
+ * That files are data is a guess, which holds up neither a rollback nor a service with Docker's semantics. A database is
+ * a fact. Only a rollback to the volume that its image had leaves that without a question.
+ */
+function needsConsentForImage(
+  view: StoreView,
+  { isRollback }: ChangeProposal,
+  { spec, former }: Replacement,
+  volume: WrittenVolume,
+): boolean {
+  const [old, next] = [former.task_template.container_spec.image, spec.task_template.container_spec.image];
+  const owner = view.volumes.get(volume.name)?.anonymous;
+  if (!mayBeData(volume) || keepsUnderNewImage(volume) || isSameImage(owner?.image ?? old, next)) return false;
+  if (volume.content === 'files') return !isRollback && !view.services.byName(spec.name)?.docker_semantics;
+  const isOfNextImage = ({ anonymous }: Volume): boolean =>
+    anonymous?.target === volume.target && isSameImage(anonymous.image ?? '', next);
+  return !isRollback || ![...view.volumes.byOwner(spec.name)].some(isOfNextImage);
+}
 
 const keepsVolume = ({ spec, former }: Replacement, target: string): boolean =>
   spec.name === former.name && keepsAnonymousVolume(spec, target);
@@ -123,9 +170,10 @@ function listKeptVolumes(view: StoreView, { spec, former }: Replacement): Writte
   return [...view.volumes.byOwner(former.name)].filter(hasLocalData).flatMap(({ name, node_id, anonymous }) => {
     const target = anonymous?.target ?? '';
     const isInUse = tasks.some(({ anonymous_volumes }) => anonymous_volumes.some((each) => each.name === name));
-    const isKept = tasks.length > 0 ? isInUse : keepsAnonymousVolume(former, target);
+    const isForNextTask = anonymous && !anonymous.is_left && suitsImage(anonymous, former.task_template);
+    const isKept = tasks.length > 0 ? isInUse : isForNextTask && keepsAnonymousVolume(former, target);
     return isKept && !isCacheVolume(spec, target) && !isCopied(target)
-      ? { name, node_id, target, written_bytes: 0 }
+      ? { name, node_id, target, written_bytes: 0, ...(anonymous?.content && { content: anonymous.content }) }
       : [];
   });
 }
@@ -141,15 +189,11 @@ function isDispensable(spec: ServiceSpec, target: string): boolean {
   const isNamed = container.mounts.some(
     (mount) => mount.source !== '' && normalizeMountTarget(mount.target) === normalizeMountTarget(target),
   );
-  return isCacheVolume(spec, target) || (!isNamed && findMemoryStore(container, target)?.isRedis === true);
+  return isCacheVolume(spec, target) || (!isNamed && mayHaveOnlySnapshot(container, target));
 }
 
-function askAboutData(
-  view: StoreView,
-  { spec, former }: Replacement,
-  target: string,
-  copies: WrittenVolume[],
-): Question {
+function askAboutData(view: StoreView, replacement: Replacement, target: string, copies: WrittenVolume[]): Question {
+  const { spec, former } = replacement;
   const getHost = ({ node_id }: WrittenVolume): string => {
     const node = view.nodes.get(node_id);
     return node ? getNodeName(node) : node_id;
@@ -163,10 +207,21 @@ function askAboutData(
     ? `To take it along, first stop the service and run ${copy}`
     : `To take it along, first stop the service, run ${copy}, and mount that volume there. ${formatCacheAdvice([target])}`;
   const owner = former.name === spec.name ? '' : ` of ${former.name}`;
+  const hosts = formatShortList([...new Set(copies.map(getHost))]);
+  if (keepsVolume(replacement, target)) {
+    const hasDatabase = copies.some(({ content }) => content === 'store_with_code');
+    return createQuestion(
+      'ANONYMOUS_DATA',
+      [spec.name],
+      `${spec.name}: the new image gets a new anonymous volume at ${target}, since the old one would hide its files. ` +
+        `The old one stays on ${hosts}, with ${hasDatabase ? 'a database' : 'files that may be data, such as uploads'}. ` +
+        `To keep them through every deploy, mount a named volume at the folder that has them, and at no code. ${remedy}`,
+    );
+  }
   return createQuestion(
     'ANONYMOUS_DATA',
     [spec.name],
     `${spec.name}: its new tasks start without the data${bytes > 0 ? ` (${formatRoundedBytes(bytes)})` : ''}${owner} in the anonymous volume at ${target}, ` +
-      `which stays on ${formatShortList([...new Set(copies.map(getHost))])}${period}. ${remedy}`,
+      `which stays on ${hosts}${period}. ${remedy}`,
   );
 }

@@ -4,6 +4,7 @@ import type { Question } from '../../../model/questions/question.js';
 import { collectRiskQuestions } from '../../../model/warnings/risk-rules.js';
 import { findNewAmbiguousNames } from './ambiguous-names.js';
 import { findLeftAnonymousData } from './anonymous-data.js';
+import { findSplitAnonymousStores } from './anonymous-stores.js';
 import { findAppUpgradeRisks } from './app-upgrades.js';
 import { findIgnoredSnapshots } from './append-only.js';
 import type { QuestionContext, QuestionRule } from './context.js';
@@ -47,6 +48,7 @@ const RULES: readonly QuestionRule[] = [
   findUnrestoredBackups,
   findForeignVolumes,
   findSplitData,
+  findSplitAnonymousStores,
   findKeycloakOverlaps,
   findNewAmbiguousNames,
 ];

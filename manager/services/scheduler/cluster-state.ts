@@ -33,6 +33,7 @@ function computeGroupKey(task: Task, view: StoreView): string {
   const { networks } = view;
   const resources = [...listNodeIndependentVolumeNames(task), ...task.networks.map(({ network_id }) => network_id)];
   resources.push(...listHostBinds(task).map(({ path }) => path));
+  if (task.reused_volumes.length > 0) resources.push('reuses');
   if (task.owner_task) resources.push(task.owner_task.id);
   else if (listPodMembers(task.service_name, view).length > 0 || runsKnownServer(task, view))
     resources.push(String(task.slot));

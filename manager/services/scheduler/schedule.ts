@@ -21,6 +21,7 @@ import { findDirectoryRequirement } from '../../rules/placement/directory-requir
 import { hasImage, isImageUnchecked } from '../../rules/placement/filters/images.js';
 import type { NodeInfo } from '../../rules/placement/node-info.js';
 import { findOlderDataError, getDataFields } from '../../rules/datasets/admit.js';
+import { selectVolumesOnNode } from '../../rules/tasks/reused-volumes.js';
 import { findPodRequirement } from '../../rules/placement/pod-requirement.js';
 import { createLabelReaders } from '../../rules/placement/spread-labels.js';
 import { findStartObstacle } from '../../rules/placement/start-obstacle.js';
@@ -159,7 +160,7 @@ class SchedulingPass {
     const { sample } = group;
     if (this.#isAwaitingHostPathChecks(sample)) return;
     const preferred = this.#listNodePreferences(sample);
-    if (listTaskVolumes(sample).length + preferred.length === 0) return;
+    if (listTaskVolumes(sample).length + sample.reused_volumes.length + preferred.length === 0) return;
     const requirements = this.#getRequirements(sample);
     yield* forEachInSteps(group.listTasks(), (task) => {
       const placement = this.#getVolumePlacement(task);
@@ -448,6 +449,7 @@ class SchedulingPass {
       ...getDataFields(task, this.#draft),
       shares_tmpfs: listTmpfsVolumes(task).length > 0,
       ...expected,
+      ...selectVolumesOnNode(this.#draft, task, info.id),
       status,
     };
     this.#state.reserve(to);

@@ -1,15 +1,25 @@
 // Original file: proto/anonymous-volume.proto
 
+import type { _swarm_v1_AnonymousMount_ContentInput, _swarm_v1_AnonymousMount_Content } from '../../swarm/v1/AnonymousMount.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface AnonymousOwnerInput {
   'service'?: (string);
   'slot'?: (number | string | Long);
   'target'?: (string);
+  'content'?: (_swarm_v1_AnonymousMount_ContentInput);
+  'image'?: (string);
+  'is_left'?: (boolean);
+  '_content'?: "content";
+  '_image'?: "image";
+  '_is_left'?: "is_left";
 }
 
 export interface AnonymousOwner {
   'service': (string);
   'slot': (number);
   'target': (string);
+  'content'?: (_swarm_v1_AnonymousMount_Content);
+  'image'?: (string);
+  'is_left'?: (boolean);
 }

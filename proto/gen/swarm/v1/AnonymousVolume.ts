@@ -1,5 +1,6 @@
 // Original file: proto/anonymous-volume.proto
 
+import type { _swarm_v1_AnonymousMount_ContentInput, _swarm_v1_AnonymousMount_Content } from '../../swarm/v1/AnonymousMount.js';
 
 export interface AnonymousVolumeInput {
   'name'?: (string);
@@ -10,6 +11,8 @@ export interface AnonymousVolumeInput {
   'is_written'?: (boolean);
   'written_bytes'?: (number | string);
   'kept_until'?: (string);
+  'content'?: (_swarm_v1_AnonymousMount_ContentInput);
+  '_content'?: "content";
 }
 
 export interface AnonymousVolume {
@@ -21,4 +24,5 @@ export interface AnonymousVolume {
   'is_written': (boolean);
   'written_bytes': (number);
   'kept_until': (string);
+  'content'?: (_swarm_v1_AnonymousMount_Content);
 }

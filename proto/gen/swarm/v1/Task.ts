@@ -138,6 +138,7 @@ export interface TaskInput {
   'default_hostname'?: (string);
   'first_start_time'?: (number | string | Long);
   'anonymous_volumes'?: (_swarm_v1_AnonymousMountInput)[];
+  'reused_volumes'?: (_swarm_v1_AnonymousMountInput)[];
   '_stop_grace_period'?: "stop_grace_period";
 }
 
@@ -194,4 +195,5 @@ export interface Task {
   'default_hostname': (string);
   'first_start_time': (number);
   'anonymous_volumes': (_swarm_v1_AnonymousMount)[];
+  'reused_volumes': (_swarm_v1_AnonymousMount)[];
 }

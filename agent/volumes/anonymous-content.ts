@@ -1,0 +1,106 @@
+/**
+ * Finds out what a task has written to an anonymous volume: a database, files that may be data, or only what its
+ * program can make again. A database is recognized by its files, at any path. The rest is a guess from names and times.
+ */
+import { constants, type Stats } from 'node:fs';
+import { lstat, open, readdir } from 'node:fs/promises';
+import type { Millis } from '../../lib/clock.js';
+import { detectDatabaseFile, detectDatabaseFolder, HEAD_BYTES } from '../../lib/database-files.js';
+import { isDisposablePath } from '../../model/directories/stores.js';
+import type { AnonymousContent } from '../../model/volume/anonymous-content.js';
+import type { TaskAnonymousVolume } from './task-volumes.js';
+import { ignoreVanished, toAbsolutePath, type TreePath } from './tree.js';
+import { isWrittenFile, type ContainerLifetime } from './written.js';
+
+/** Folders of compiled templates, build output, dependencies and sockets, besides those of `isDisposablePath`. */
+const GENERATED_FOLDER =
+  /^\/(var\/)?run\/|\/(templates_c|compiled|framework\/views|__pycache__|\.next|\.nuxt|\.npm|vendor|pids|work\/Catalina)\//;
+const GENERATED_FILE =
+  /(\.(log(\.[\d-]+)?(\.gz)?|pid|lock|tmp|temp|cache|pyc|class)|\/(sess_\w+|(.*[/_.-])?cache[^/]*))$/;
+const CODE_FILE = /\.(php|phtml|inc|[cm]?js|[jt]sx|ts|map|s?css|html?|twig|tpl|erb|rb|py|jar|war|jsp|so|sh|htaccess)$/;
+const UPLOAD_FOLDER = /[/_.-](uploads?|attachments)\//;
+
+/** An entrypoint copies and generates code for at most this long. Later code was installed by a user, as a plugin is. */
+const STARTUP_TIME: Millis = 60_000;
+/** A copy of the image's code ends this soon after its last source file. The rest are pictures, fonts and texts. */
+const COPY_TAIL: Millis = 1000;
+
+/** For a volume of which it is not known who has written what. Every file counts as written, and none as installed. */
+export const UNKNOWN_LIFETIME: ContainerLifetime = { createdAt: 0, startedAt: Infinity };
+
+/**
+ * Returns undefined if the task has written nothing. The scan is breadth-first, so that one which `shouldStop` ends has
+ * missed only the deepest files, which mostly are those of libraries.
+ */
+export async function scanContent(
+  { folder, target }: Pick<TaskAnonymousVolume, 'folder' | 'target'>,
+  lifetime: ContainerLifetime,
+  shouldStop: () => boolean,
+): Promise<AnonymousContent | undefined> {
+  const evidence = new ContentEvidence(lifetime);
+  const folders: TreePath[] = ['.'];
+  for (const parent of folders) {
+    for (const name of (await readdir(toAbsolutePath(folder, parent), 'latin1').catch(ignoreVanished)) ?? []) {
+      if (shouldStop()) return evidence.classify();
+      const path = `${parent}/${name}`;
+      const stats = await lstat(toAbsolutePath(folder, path)).catch(ignoreVanished);
+      if (stats?.isDirectory()) folders.push(path);
+      if (!stats?.isFile() || stats.size === 0) continue;
+      const isDatabase = isWrittenFile(stats, lifetime) && (await isDatabaseFile(toAbsolutePath(folder, path), name));
+      evidence.add(target + path.slice(1), stats, isDatabase);
+    }
+  }
+  return evidence.classify();
+}
+
+/** SQLite may write only to the log beside a database that the image has brought. */
+const WAL_MAGIC = Buffer.of(0x37, 0x7f, 0x06);
+
+async function isDatabaseFile(path: Buffer, name: string): Promise<boolean> {
+  if (detectDatabaseFolder([name])) return true;
+  // The task may have replaced the file with a link or a pipe.
+  const flags = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK;
+  await using file = await open(path, flags).catch(ignoreVanished);
+  if (!file) return false;
+  const { buffer: head } = await file.read(Buffer.alloc(HEAD_BYTES), 0, HEAD_BYTES, 0);
+  return detectDatabaseFile(head) !== undefined || (name.endsWith('-wal') && head.indexOf(WAL_MAGIC) === 0);
+}
+
+/** Sums up the files of one volume. Times are those of the last modification, or -Infinity if there is no such file. */
+class ContentEvidence {
+  readonly #lifetime: ContainerLifetime;
+  #isWritten = false;
+  #hasUserFiles = false;
+  #lastCodeTime = -Infinity;
+  #lastOtherTime = -Infinity;
+  #lastDatabaseTime = -Infinity;
+
+  constructor(lifetime: ContainerLifetime) {
+    this.#lifetime = lifetime;
+  }
+
+  /** `path` is that in the container. */
+  add(path: string, stats: Stats, isDatabase: boolean): void {
+    const isWritten = isWrittenFile(stats, this.#lifetime);
+    const time = stats.mtimeMs;
+    this.#isWritten ||= isWritten;
+    if (isDatabase) this.#lastDatabaseTime = Math.max(this.#lastDatabaseTime, time);
+    else if (isDisposablePath(path) || GENERATED_FOLDER.test(path) || GENERATED_FILE.test(path)) return;
+    else if (CODE_FILE.test(path)) {
+      if (isWritten && time > this.#lifetime.startedAt + STARTUP_TIME) this.#hasUserFiles = true;
+      else if (!UPLOAD_FOLDER.test(path)) this.#lastCodeTime = Math.max(this.#lastCodeTime, time);
+    } else if (isWritten && UPLOAD_FOLDER.test(path) && time >= this.#lifetime.createdAt) this.#hasUserFiles = true;
+    else if (isWritten) this.#lastOtherTime = Math.max(this.#lastOtherTime, time);
+  }
+
+  classify(): AnonymousContent | undefined {
+    const hasCode = this.#lastCodeTime > -Infinity;
+    // A copy of the code that keeps its times may bring a database along, which has no data until it is modified.
+    if (hasCode && this.#lastDatabaseTime >= this.#lifetime.createdAt) return 'store_with_code';
+    if (!hasCode && this.#lastDatabaseTime > -Infinity) return 'store';
+    const isAfterCode = this.#lastOtherTime > this.#lastCodeTime + COPY_TAIL;
+    if (this.#hasUserFiles || (isAfterCode && (!hasCode || this.#lastOtherTime >= this.#lifetime.createdAt)))
+      return 'files';
+    return this.#isWritten ? 'cache' : undefined;
+  }
+}

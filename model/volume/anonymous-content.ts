@@ -1,0 +1,68 @@
+/**
+ * Decides what follows from the content of an anonymous volume. Nobody has said that such a volume has data, so only a
+ * store holds its task. Any other would also hide the files of a new image, which the engine copies only into a new
+ * volume. Pure.
+ *
+ * | content           | has a record | holds its task | under a new image |
+ * | ----------------- | ------------ | -------------- | ----------------- |
+ * | `cache`           | no           | no             | a new volume      |
+ * | `snapshot`        | no           | no             | kept              |
+ * | `files`           | yes          | no             | a new volume      |
+ * | `store`           | yes          | yes            | kept              |
+ * | `store_with_code` | yes          | yes            | a new volume      |
+ *
+ * A volume whose node has not reported its content counts as a store.
+ */
+import type { AnonymousMount } from '../../proto/gen/swarm/v1/AnonymousMount.js';
+import type { ContainerSpec, OnLoss } from '../../proto/types.js';
+import { isStorePath } from '../directories/stores.js';
+import { getImageDigest } from '../image/reference.js';
+import { findShadowedMount } from './shadows.js';
+import { findMemoryStore } from './write-gaps.js';
+
+export type AnonymousContent = NonNullable<AnonymousMount['content']>;
+type Classified = Pick<AnonymousMount, 'content'>;
+
+/** The least valuable first. */
+export const ANONYMOUS_CONTENTS: readonly AnonymousContent[] = [
+  'cache',
+  'snapshot',
+  'files',
+  'store',
+  'store_with_code',
+];
+
+export const selectMoreValuable = (a: AnonymousContent, b: AnonymousContent = a): AnonymousContent =>
+  ANONYMOUS_CONTENTS.indexOf(b) > ANONYMOUS_CONTENTS.indexOf(a) ? b : a;
+
+export const isAnonymousStore = ({ content = 'store' }: Classified): boolean =>
+  content === 'store' || content === 'store_with_code';
+
+/** Whether the volume gets a record, so that it is backed up, can be moved, and is never deleted automatically. */
+export const mayBeData = (volume: Classified): boolean => volume.content === 'files' || isAnonymousStore(volume);
+
+export const getAnonymousOnLoss = (volume: Classified): OnLoss => (isAnonymousStore(volume) ? 'inherit' : 'empty');
+
+export const keepsUnderNewImage = ({ content = 'store' }: Classified): boolean =>
+  content === 'store' || content === 'snapshot';
+
+/** Whether this is Redis, and its command does not turn on the append-only file. */
+export const mayHaveOnlySnapshot = (container: ContainerSpec, target: string): boolean =>
+  findMemoryStore(container, target)?.isRedis === true;
+
+/** Whether any write makes the volume a store. */
+export const isAlwaysStore = (container: ContainerSpec, target: string): boolean =>
+  isStorePath(container, target) && !mayHaveOnlySnapshot(container, target);
+
+/**
+ * Applies the specification to what a node has found in a written volume. Files below the mount of a named volume are
+ * what the user has named as data.
+ */
+export function resolveContent(container: ContainerSpec, target: string, found: AnonymousContent): AnonymousContent {
+  if (isAlwaysStore(container, target)) return 'store';
+  return found === 'files' && findShadowedMount(container.mounts, target) ? 'store' : found;
+}
+
+/** Whether two references name the same image. Without digests, only the names can be compared. */
+export const isSameImage = (a: string, b: string): boolean =>
+  a === b || (getImageDigest(a) !== '' && getImageDigest(a) === getImageDigest(b));
