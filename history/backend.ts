@@ -10,6 +10,8 @@ export const BACKUP_TARGET = 'vault';
 /** e2e/history/README.md says what the app does. */
 export interface Images {
   readonly app: string;
+  /** The program of `app`, with its code in CODE_FOLDER and the VOLUME instructions of SITE_VOLUMES. */
+  readonly site: string;
   /** The program of `app`, under the name of a clustered store. */
   readonly store: string;
   /** The program of `app`, under a name that the product takes for Redis. */
@@ -20,20 +22,24 @@ export interface Images {
   readonly redis: string;
 }
 
-/** The app's image has the tags 1 to this. `Images.app` names the first. */
+export const CODE_FOLDER = '/var/www/html';
+export const SITE_VOLUMES = ['/tmp', CODE_FOLDER];
+
+/** `Images.app` and `Images.site` name the tag 1. Both have all tags up to this. */
 export const APP_VERSIONS = 3;
 
-export const getAppImage = ({ app }: Images, version: number): string => app.replace(/\d+$/, String(version));
+export const withVersion = (image: string, version: number): string => image.replace(/\d+$/, String(version));
+export const getImageVersion = (image: string): number => Number(/:(\d+)$/.exec(image)?.[1] ?? 1);
 
 /** The app under a tag that moves. No host has it from the start. */
 export const MOVING_IMAGE = 'registry.test/acme/app:stable';
 
 export const getAppVersion = ({ image, env }: ContainerRun): number =>
-  Number(env['VERSION'] ?? /:(\d+)$/.exec(image)?.[1] ?? 1);
+  Number(env['VERSION'] ?? getImageVersion(image));
 
-export const listLaterAppImages = (images: Images): { name: string; version: number }[] =>
+export const listLaterVersions = (image: string): { name: string; version: number }[] =>
   Array.from({ length: APP_VERSIONS - 1 }, (_, index) => ({
-    name: getAppImage(images, index + 2),
+    name: withVersion(image, index + 2),
     version: index + 2,
   }));
 
@@ -86,6 +92,9 @@ export interface SiteResponse {
   readonly numbers?: bigint;
   /** Of a check that has run: what is wrong with the database, or "". */
   readonly damage?: string;
+  /** Of a stateless site: the version of the code that has answered, and that of its container's image. */
+  readonly version?: number;
+  readonly imageVersion?: number;
 }
 
 export const FAULT_TYPES = [

@@ -27,6 +27,8 @@ export type Effect =
       readonly env?: Readonly<Record<string, string>>;
       /** Each has started after the command began. */
       readonly areNew?: boolean;
+      /** None runs on this host. */
+      readonly avoids?: string;
     }
   /** The containers that mount the volume run on `to`, or else on another host than before. */
   | { readonly type: 'move'; readonly volume: string; readonly to?: string };
@@ -35,7 +37,7 @@ export type Effect =
 export interface Intent {
   /** Set if the command is harmless: without a fault, it must succeed as it is typed, and have these effects. */
   readonly expects?: readonly Effect[] | undefined;
-  /** Set if the command only looks at the effects of a push or a new image, which were asked for at this time. */
+  /** Set if the command only looks at the effects of a push, a new image or a drain, which were asked for at this time. */
   readonly requestedAt?: Millis | undefined;
   /** It is the first thing that `status` has advised for a problem. */
   readonly isAdvised?: boolean | undefined;

@@ -28,7 +28,7 @@ export interface FaultStep {
   readonly delay: Millis;
   /** Infinity: the host never returns. */
   readonly duration: Millis;
-  /** If one of these hosts has the data of a site by then, the fault strikes there. */
+  /** If one of these hosts has the data of a site by then, or a stateless site, the fault strikes there. */
   readonly targets?: readonly string[];
 }
 
@@ -64,7 +64,11 @@ const MANAGER_COMMANDS = ['node promote', 'leave'];
 const TRAIT_WEIGHTS: Partial<Record<TraitName, Plan['weights']>> = {
   replicas: { 'service scale': 2 },
   push: { 'stack deploy': 5 },
+  'stateless site': { 'stack deploy': 3, 'node update': 2 },
 };
+
+/** A seed that begins on the previous release gets none of these. That release would break their rules. */
+const NEW_TRAITS: readonly TraitName[] = ['default backups', 'no backups', 'stateless site'];
 
 type UnnumberedStep = Omit<CommandStep, 'number'> | Omit<FaultStep, 'number'>;
 
@@ -148,8 +152,7 @@ function withTraits(
   let project = drawn;
   for (const name of Object.keys(TRAITS) as TraitName[]) {
     const isThrown = dice.chance(TRAITS[name].share);
-    // The previous release has no default backups, and refuses an opt-out.
-    const isPossible = !isOutdated || !name.endsWith(' backups');
+    const isPossible = !isOutdated || !NEW_TRAITS.includes(name);
     const changed = isPossible && (only?.includes(name) ?? isThrown) ? TRAITS[name].add(project, dice) : undefined;
     if (changed) names.push(name);
     project = changed ?? project;
@@ -157,7 +160,7 @@ function withTraits(
   return [project, names];
 }
 
-/** So do these. An image that updates itself always gets some. */
+/** So do these. An image that updates itself always gets some, and so does a stateless site. */
 function withAppUpgrades(
   seed: number,
   steps: readonly UnnumberedStep[],
@@ -194,10 +197,11 @@ export function drawPlan(seed: number, { only, steps: kept }: PlanOptions = {}):
   const commands = Object.entries(COMMANDS).filter(([name, { share }]) => isDrawn(name, share));
 
   // An automatic restore needs a long fault, so most projects that ask for one get that.
-  // So does the loss of a holder, or of the data that it backs up.
+  // So does the loss of a holder, or of the data that it backs up, and the failover of a stateless site.
   const hasHolders = project.backup === 'default';
   const hasFaults = dice.chance(project.restoresOnLoss || hasHolders ? 850 : 600);
-  const outageShare = hasFaults ? (project.restoresOnLoss ? 900 : 200) : 0;
+  const isStateless = traits.includes('stateless site');
+  const outageShare = hasFaults ? (project.restoresOnLoss ? 900 : isStateless ? 600 : 200) : 0;
   const [isLost, isAway] = [
     isDrawn('lost-host', hasFaults && hasHolders ? 600 : outageShare / 4),
     isDrawn('outage', outageShare),
@@ -228,7 +232,8 @@ export function drawPlan(seed: number, { only, steps: kept }: PlanOptions = {}):
     .filter(([name]) => !traits.includes('anonymous volume') || name !== 'leave')
     .map(([name, { weight = 1 }]) => [name, weight] as const);
   const mayUpgradeApp = project.services.some(canBeUpgraded);
-  const numbered = (mayUpgradeApp ? withAppUpgrades(seed, steps, only, traits.includes('auto update')) : steps).map(
+  const needsUpgrades = isStateless || traits.includes('auto update');
+  const numbered = (mayUpgradeApp ? withAppUpgrades(seed, steps, only, needsUpgrades) : steps).map(
     (step, index) => ({
       ...step,
       number: index + 1,

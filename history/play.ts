@@ -1,6 +1,7 @@
 /** Plays a plan on a back end, and records its history. It judges nothing. */
 import { MINUTE, SECOND, sleep } from '../lib/clock.js';
 import type { Backend, Fault } from './backend.js';
+import { isStateless } from './check/facts.js';
 import type { FaultRecord, History } from './history.js';
 import { Monitor } from './monitor.js';
 import { resumeBackups } from './operator/backups.js';
@@ -15,11 +16,13 @@ import { MAIN_STACK } from './project/stack-file.js';
 const START_TIMEOUT = 4 * MINUTE;
 
 async function aimFault(backend: Backend, { fault, targets }: FaultStep): Promise<Fault> {
-  const server = (targets ? await backend.listRuns() : []).find(
-    ({ host, env, end }) =>
-      end === undefined && targets?.includes(host) && ('DATA_DIR' in env || 'POSTGRES_PASSWORD' in env),
+  const runs = (targets ? await backend.listRuns() : []).filter(
+    ({ host, end }) => end === undefined && targets?.includes(host),
   );
-  return { ...fault, host: server?.host ?? fault.host };
+  const server = runs.find(({ env }) => 'DATA_DIR' in env || 'POSTGRES_PASSWORD' in env);
+  const site = runs.find(isStateless);
+  const target = fault.choice % 3 === 0 ? (server ?? site) : (site ?? server);
+  return { ...fault, host: target?.host ?? fault.host };
 }
 
 /** `steps`: in the place of the plan's. Each is taken from it only when its turn has come. */

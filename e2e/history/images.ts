@@ -1,7 +1,7 @@
 /** The images of the history test, and a cache of engines that have loaded them. */
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
-import { listLaterAppImages, type Images } from '../../history/backend.js';
+import { CODE_FOLDER, listLaterVersions, SITE_VOLUMES, type Images } from '../../history/backend.js';
 import { haproxyImage } from '../images/haproxy.js';
 import { configFile, type Image } from '../images/image.js';
 import { file, layerOf, text, tree } from '../images/layer.js';
@@ -21,6 +21,7 @@ import { PORT } from './app/peers.js';
 
 export const IMAGE_NAMES: Images = {
   app: 'acme/app:1',
+  site: 'acme/site:1',
   store: 'acme/store:1',
   memoryStore: 'acme/redis:1',
   postgres: 'postgres:15',
@@ -55,6 +56,19 @@ async function buildAppImage(): Promise<Image> {
   return { name: IMAGE_NAMES.app, config: { Cmd: ['app'] }, layers };
 }
 
+/** As in images of PHP apps, the code is in a VOLUME. Here it is one file, with its version. */
+function buildSiteImages(app: Image): Promise<Image[]> {
+  const Volumes = Object.fromEntries(SITE_VOLUMES.map((path) => [path, {}]));
+  const tags = [{ name: IMAGE_NAMES.site, version: 1 }, ...listLaterVersions(IMAGE_NAMES.site)];
+  return Promise.all(
+    tags.map(async ({ name, version }) => ({
+      name,
+      config: { ...app.config, Volumes, Env: [`VERSION=${version}`, `CODE_DIR=${CODE_FOLDER}`] },
+      layers: [...app.layers, await layerOf([text(`${CODE_FOLDER.slice(1)}/version`, `${version}\n`)])],
+    })),
+  );
+}
+
 /** Passes the request to save on to the app. The scenario sets/total-loss has the real Redis. */
 const REDIS_CLIENT = `#!/bin/sh -e
 case $3 in
@@ -77,7 +91,8 @@ async function buildPostgresImage(): Promise<Image> {
 async function buildImageStore(): Promise<PreparedImages> {
   const [app, postgres] = [await buildAppImage(), await buildPostgresImage()];
   const copies = [
-    ...listLaterAppImages(IMAGE_NAMES).map(({ name, version }) => ({
+    ...(await buildSiteImages(app)),
+    ...listLaterVersions(IMAGE_NAMES.app).map(({ name, version }) => ({
       ...app,
       name,
       config: { ...app.config, Env: [`VERSION=${version}`] },

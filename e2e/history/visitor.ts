@@ -53,13 +53,14 @@ export class Visitor {
   }
 
   #parseAnswer(body: string): SiteResponse {
-    const { container, numbers, damage } = JSON.parse(body) as Answer;
+    const { container, numbers, damage, version, imageVersion } = JSON.parse(body) as Answer;
     return {
       outcome: 'ok',
       status: 200,
       ...(container !== undefined && { server: this.#getRunId(container) }),
       ...(numbers && { numbers: numbers.reduce((bits, number) => bits | (1n << BigInt(number)), 0n) }),
       ...(damage !== undefined && { damage }),
+      ...(version !== undefined && imageVersion !== undefined && { version, imageVersion }),
     };
   }
 

@@ -15,13 +15,16 @@ import {
 import {
   AFTERMATH,
   changesSwarm,
+  findData,
   isRefused,
   formatCommand,
   formatTime,
   getLife,
   hasMetNewerData,
+  hasSpareHost,
   isPostgres,
   isReadOnly,
+  isStatelessSite,
   isStopRequested,
   isUnfinished,
   listSiteRuns,
@@ -75,6 +78,8 @@ export class SiteTimeline {
       command.lines.flatMap(({ at, text }) => {
         const line = this.#parseLine(text);
         if (!line || isRefused(command)) return [];
+        if (this.#canMoveAway(command, line.services))
+          return command.args.includes('--deadline') ? { ...line, start: at, end: command.end + RESTART_TIME } : [];
         const times = [{ start: at, end: this.#findAnnouncedEnd(command) }];
         if ((isUnfinished(command) && command.outcome !== 'failed') || DEFERRED.test(getOutput(command)))
           times.push(...line.services.flatMap((service) => this.#findReplacement(service, at)));
@@ -82,6 +87,30 @@ export class SiteTimeline {
           times.push(...line.services.flatMap((service) => this.#findBackupPause(service, at)));
         return times.map((time) => ({ ...time, ...line }));
       }),
+    );
+  }
+
+  /** Whether the command is a drain that a stateless site must serve through, since these services have no data. */
+  #canMoveAway(command: CommandRecord, services: readonly string[]): boolean {
+    const lately = { start: command.start - AFTERMATH, end: command.end };
+    return (
+      formatCommand(command).startsWith('node update --availability drain ') &&
+      isStatelessSite(this.#history, this.#site) &&
+      !services.some((service) => this.#hasData(service)) &&
+      hasSpareHost(this.#history, command.args.at(-1) ?? '', lately)
+    );
+  }
+
+  #hasData(service: string): boolean {
+    return this.#history.runs.some((run) => run.service === service && findData(run));
+  }
+
+  /** A host that reboots takes no requests, as the manual says. */
+  isRebooting(call: CallRecord): boolean {
+    return this.#history.commands.some(
+      (each) =>
+        formatCommand(each) === `node reboot --yes ${call.host}` &&
+        overlaps(limit(this.extend(each), each.end + RESTART_TIME), call),
     );
   }
 
@@ -191,12 +220,15 @@ export class SiteTimeline {
     return (next?.start ?? Infinity) + RESTART_TIME;
   }
 
-  /** The swarm recovers from a fault by itself, unless `status` asks a person to decide about data. */
+  /** The swarm recovers from a fault by itself, unless `status` asks a person to decide about data that the site has. */
   #findFaultDeadline({ end }: Interval): Millis {
     const deadline = end + RESTART_TIME;
     const { reports } = this.#history;
+    const hasDatabase = this.#listServices('NEEDED_BY').some((service) => this.#hasData(service));
+    const concernsData = (service = ''): boolean =>
+      !isStatelessSite(this.#history, this.#site) || (hasDatabase && !this.#listServices('SITE').includes(service));
     const needsDecision = ({ problems }: StatusReport): boolean =>
-      problems.some(({ rule }) => DECISIONS.includes(rule));
+      problems.some(({ rule, labels }) => DECISIONS.includes(rule) && concernsData(labels['service']));
     const report = reports.findLast(({ at }) => at <= deadline);
     if (!report || !needsDecision(report)) return deadline;
     return (reports.find((each) => each.at > report.at && !needsDecision(each))?.at ?? Infinity) + RESTART_TIME;
@@ -289,15 +321,8 @@ export class SiteTimeline {
 export function checkAvailability(history: History, site: Site): Violation[] {
   const timeline = new SiteTimeline(history, site);
   const excuses = timeline.listExcuses();
-  // A host that reboots takes no requests, as the manual says.
-  const isRebooting = (call: CallRecord): boolean =>
-    history.commands.some(
-      (each) =>
-        formatCommand(each) === `node reboot --yes ${call.host}` &&
-        overlaps(limit(timeline.extend(each), each.end + RESTART_TIME), call),
-    );
   const failures = timeline.calls.filter(
-    (call) => call.outcome !== 'ok' && !excuses.some((excuse) => overlaps(excuse, call)) && !isRebooting(call),
+    (call) => call.outcome !== 'ok' && !excuses.some((excuse) => overlaps(excuse, call)) && !timeline.isRebooting(call),
   );
   const outages: CallRecord[][] = [];
   for (const call of failures) {

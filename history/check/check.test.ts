@@ -112,6 +112,16 @@ test('history checker: each consent to leave an anonymous volume allows the volu
   assert.deepEqual(judgeAfter('db10'), ['lost numbers']);
 });
 
+test('history checker: a refused command, or that of another stack, gives no consent to leave an anonymous volume', () => {
+  const judgeAfter = (stack: string, output: string, outcome: CommandRecord['outcome']): string[] => {
+    const accept = command(94, `stack deploy ${stack} --accept=anonymous-data`, output, { outcome });
+    return judge({ runs: SWITCH, edits: [STORAGE_EDIT], commands: [accept, command(100, 'stack deploy shop')] });
+  };
+  assert.deepEqual(judgeAfter('shop', 'Updating service shop_db', 'ok'), []);
+  assert.deepEqual(judgeAfter('shop', 'Error: the file is invalid', 'failed'), ['lost numbers']);
+  assert.deepEqual(judgeAfter('staging', 'Updating service staging_db', 'ok'), ['lost numbers']);
+});
+
 test('history checker: a switch to the volume of another stack needs a question too', () => {
   const judgeAfter = (...commands: CommandRecord[]) => judge({ runs: SWITCH, edits: [STORAGE_EDIT], commands });
   const text = 'shop_db: its new volume db1 at /data has been used by staging_db of stack staging';
@@ -158,6 +168,19 @@ test('history checker: data that was given up needs no second question while its
 test('history checker: a question about empty data needs new storage', () => {
   assert.deepEqual(judge({ commands: [refuseEmpty('db1')] }), ['needless question']);
   assert.deepEqual(judge({ commands: [refuseEmpty('db1')], edits: [STORAGE_EDIT] }), []);
+});
+
+test('history checker: a harmless command meets no question of any kind, even during a fault', () => {
+  const judgeCommands = (...commands: CommandRecord[]) => judge({ commands, faults: [fault('cut', 90, 120, 'h2')] });
+  const question = 'Error: shop_db: it may be public. To publish the port anyway, run swarm with --accept open-database';
+  const refusal = command(100, 'stack deploy shop', question, { outcome: 'failed' });
+  assert.deepEqual(judgeCommands(refusal), []);
+  assert.deepEqual(judgeCommands({ ...refusal, expects: [] }), ['needless question']);
+  assert.deepEqual(judgeCommands(command(100, 'stack stop shop', 'Go on? [y/N]', { expects: [] })), ['needless question']);
+  const commit = { ...refusal, commit: { id: 'a', hasEnded: true, missingFlags: ['--accept=open-database'] } };
+  const look = command(110, 'stack follow shop', '', { expects: [], requestedAt: 95_000 });
+  assert.deepEqual(judgeCommands(commit), []);
+  assert.deepEqual(judgeCommands(commit, look), ['needless question']);
 });
 
 test('history checker: a database must pass its own check', () => {

@@ -10,6 +10,7 @@ import { checkQuestions } from './questions.js';
 import { checkFailovers, checkFirstDeploy, checkRecovery, checkRollbacks } from './recovery.js';
 import { checkRehearsals } from './rehearsals.js';
 import { checkDisplacements, checkSharedVolumes, checkSingleServers } from './servers.js';
+import { checkStatelessSite } from './stateless.js';
 import { checkOffers, checkVersions } from './versions.js';
 import type { Violation } from './violation.js';
 
@@ -34,6 +35,7 @@ const SITE_CHECKS = [
   checkFailovers,
   checkRecovery,
   checkVersions,
+  checkStatelessSite,
 ];
 
 /** Returns the violations, earliest first. */

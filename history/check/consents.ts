@@ -16,7 +16,7 @@ import {
   overlaps,
 } from './facts.js';
 import { findVolumePolicy } from './policies.js';
-import { readAcceptedEmptyData, readAcceptedOffer, readAnsweredQuestion } from './questions.js';
+import { readAcceptedEmptyData, readAcceptedOffer, readAnsweredQuestion, wasAsked } from './questions.js';
 
 /** Lets a site go on with other data, once. The interval is that of the command, or of the loss of a host. */
 export interface Consent extends Interval, Scope {
@@ -56,7 +56,6 @@ const PLANNED_VOLUME = /^~ (?:volume|folder) ([^@\s]+)\S* \(on /gm;
 const PLANNED_ANONYMOUS = /^~ volume (\/\S* of [^.\s]+)\S* \(on /gm;
 const ONLY_COPY = /[Nn]ode (\S+) has the only copy of (.*?)\. Without/;
 
-const wasAsked = (command: CommandRecord): boolean => getOutput(command).includes('[y/N]');
 const hasAgreed = (command: CommandRecord): boolean =>
   command.args.some((word) => ['--replace', '--yes', '--force'].includes(word)) ||
   (wasAsked(command) && command.answer === 'y');
@@ -198,7 +197,9 @@ function listStorageEdits(history: History, site: Site, servers: readonly Contai
         hasName(text, newStorage.name),
       ),
     );
-    const leavesAnonymousData = deploys.some(({ args }) => args.includes('--accept=anonymous-data'));
+    const leavesAnonymousData = deploys.some(
+      (deploy) => !isRefused(deploy) && [site.stack, '--accept=anonymous-data'].every((it) => deploy.args.includes(it)),
+    );
     return wasRunning && !isNamed && !leavesAnonymousData
       ? []
       : { start: last.start, end: last.start, allows, isUnfinished: true, isExplicit: true };

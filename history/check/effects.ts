@@ -31,10 +31,12 @@ function hasEffect(history: History, command: CommandRecord, effect: Effect, at:
     const isTarget = (host: string): boolean => (effect.to === undefined ? !before.includes(host) : host === effect.to);
     return hosts.length > 0 && hosts.every(isTarget);
   }
-  const { service, count, env = {}, areNew } = effect;
+  const { service, count, env = {}, areNew, avoids } = effect;
   const runs = listRunning(history, at).filter((run) => run.service === service);
   const isExpected = (run: ContainerRun): boolean =>
-    Object.entries(env).every(([name, value]) => run.env[name] === value) && (!areNew || run.start >= start);
+    Object.entries(env).every(([name, value]) => run.env[name] === value) &&
+    (!areNew || run.start >= start) &&
+    run.host !== avoids;
   return (count === undefined ? runs.length > 0 : runs.length === count) && runs.every(isExpected);
 }
 

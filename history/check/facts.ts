@@ -65,11 +65,41 @@ export const listRunning = ({ runs }: History, at: Millis): ContainerRun[] =>
 export const listSiteRuns = ({ runs }: History, { stack, key }: Site, role: 'SITE' | 'NEEDED_BY'): ContainerRun[] =>
   runs.filter(({ service, env }) => service.startsWith(`${stack}_`) && env[role] === key);
 
+/** Whether the container's site writes only sessions, caches and logs. */
+export const isStateless = ({ env }: ContainerRun): boolean => 'SCRATCH_FILES' in env;
+
+export const isStatelessSite = (history: History, site: Site): boolean =>
+  listSiteRuns(history, site, 'SITE').some(isStateless);
+
 export const hasFault = ({ faults }: History, host: string, during: Interval, types?: readonly string[]): boolean =>
   faults.some((fault) => fault.host === host && overlaps(fault, during) && (types?.includes(fault.type) ?? true));
 
 export const isAbsent = ({ absences }: History, host: string, during: Interval): boolean =>
   absences.some((absence) => absence.host === host && overlaps(absence, during));
+
+/** Whether another host than this one could take tasks during all that time. */
+export function hasSpareHost(history: History, host: string, during: Interval): boolean {
+  const commands = history.commands.filter(({ start }) => start <= during.end);
+  const isActivatedAfter = (command: CommandRecord, other: string): boolean =>
+    commands.some(
+      (each) =>
+        formatCommand(each) === `node update --availability active ${other}` &&
+        each.outcome === 'ok' &&
+        each.start >= command.end &&
+        each.end <= during.start,
+    );
+  const takesOut = (command: CommandRecord, other: string): boolean =>
+    command.args[1] === 'reboot'
+      ? command.outcome !== 'ok' || overlaps(command, during)
+      : /--availability (drain|pause)/.test(formatCommand(command)) && !isActivatedAfter(command, other);
+  return history.hosts.some(
+    (other) =>
+      other !== host &&
+      !hasFault(history, other, during) &&
+      !isAbsent(history, other, during) &&
+      !commands.some((command) => command.args.includes(other) && takesOut(command, other)),
+  );
+}
 
 /**
  * Returns the times in which the managers may have heard nothing of a host. Those that follow each other closely are one.

@@ -1,9 +1,13 @@
-/** The questions about losses of data: what a flag has answered, and whether the swarm had a reason to ask. */
+/** The swarm's questions: what a flag has answered, and whether the swarm had a reason to ask. */
 import { getOutput, type CommandRecord, type History } from '../history.js';
-import { AFTERMATH, formatCommand, isRefused, listSeparations, overlaps } from './facts.js';
+import { AFTERMATH, formatCommand, isRefused, isStateless, listSeparations, overlaps } from './facts.js';
 import type { Violation } from './violation.js';
 
 const EMPTY_DATA_FLAG = '--accept-empty-data';
+const QUESTION = /^.*run swarm with --accept[ -][\w-]+/gm;
+
+/** Whether the command has asked for a yes or a no. */
+export const wasAsked = (command: CommandRecord): boolean => getOutput(command).includes('[y/N]');
 
 const readText = (command: CommandRecord): string => getOutput(command).replaceAll(/\s+/g, ' ');
 const asksForFlag = (command: CommandRecord, flag: string): boolean =>
@@ -66,22 +70,48 @@ function concernsRemovedStack({ commands, runs }: History, command: CommandRecor
 }
 
 /** Nothing can start empty while the file has the storage of its first deploy, and no data has gone. */
-export function checkQuestions(history: History): Violation[] {
-  const { commands, edits, faults } = history;
-  const mayDeleteData = (command: CommandRecord): boolean =>
-    /^(volume (rm|use)|node rm|stack rm .*--volumes|leave|init|manager restore)/.test(formatCommand(command));
+function asksAboutUnchangedStorage({ commands, edits, faults }: History, command: CommandRecord): boolean {
+  const mayDeleteData = (each: CommandRecord): boolean =>
+    /^(volume (rm|use)|node rm|stack rm .*--volumes|leave|init|manager restore)/.test(formatCommand(each));
   const firstReason = Math.min(
     ...edits.flatMap(({ at, newStorage }) => (newStorage ? at : [])),
     ...commands.filter(mayDeleteData).map(({ start }) => start),
     ...faults.flatMap(({ start, isPermanent }) => (isPermanent ? start : [])),
   );
-  return commands
-    .filter((command) => command.start < firstReason && asksForFlag(command, EMPTY_DATA_FLAG))
-    .filter((command) => !concernsSilentHost(history, command) && !concernsRemovedStack(history, command))
-    .map((command) => ({
-      rule: 'needless question',
-      at: command.end,
-      message: `"swarm ${formatCommand(command)}" asks about data that no service leaves:\n${getOutput(command)}`,
-      command,
-    }));
+  return command.start < firstReason && asksForFlag(command, EMPTY_DATA_FLAG);
 }
+
+/** Returns the questions of all kinds that have stopped the command, each with its flag. */
+const listQuestions = (command: CommandRecord): string[] =>
+  command.outcome === 'ok' ? [] : (getOutput(command).match(QUESTION) ?? []);
+
+/** The deploy of a commit is harmless if the operator's look at its effects is. */
+function isHarmless({ commands }: History, { expects, commit, start }: CommandRecord): boolean {
+  const looksAtCommit = (look: CommandRecord): boolean =>
+    look.args[1] === 'follow' && look.expects !== undefined && (look.requestedAt ?? Infinity) <= start && start <= look.start;
+  return commit ? commands.some(looksAtCommit) : expects !== undefined;
+}
+
+/** A question names its service first. */
+function isAboutStatelessSite({ runs }: History, question: string): boolean {
+  const words = question.match(/[\w-]+/g) ?? [];
+  const subject = words.find((word) => runs.some(({ service }) => service === word));
+  return runs.some((run) => run.service === subject && isStateless(run));
+}
+
+/** Returns why the command had no reason for its question, if it has asked one. */
+function findObjection(history: History, command: CommandRecord): string | undefined {
+  const questions = listQuestions(command);
+  if (questions.some((question) => isAboutStatelessSite(history, question))) return 'about a site without data';
+  if (concernsSilentHost(history, command) || concernsRemovedStack(history, command)) return undefined;
+  if (asksAboutUnchangedStorage(history, command)) return 'about data that no service leaves';
+  const hasAsked = questions.length > 0 || wasAsked(command) || Boolean(command.commit?.missingFlags.length);
+  return hasAsked && isHarmless(history, command) ? 'although it is harmless' : undefined;
+}
+
+export const checkQuestions = (history: History): Violation[] =>
+  history.commands.flatMap((command): Violation[] => {
+    const objection = findObjection(history, command);
+    const message = `"swarm ${formatCommand(command)}" asks ${objection}:\n${getOutput(command)}`;
+    return objection === undefined ? [] : [{ rule: 'needless question', at: command.end, message, command }];
+  });

@@ -47,7 +47,7 @@ function wouldLoseData({ calls, runs }: History, output: string): boolean {
   return runs.some((run) => newer.some((name) => hasDirectory(run, name)) && hasWritten(run));
 }
 
-function isWellAt(history: History, site: Site, end: Millis): boolean {
+export function isWellAt(history: History, site: Site, end: Millis): boolean {
   const start = end - STEADY_TIME;
   const last = history.calls.filter((call) => call.site === site.name && call.end > start && call.end <= end);
   const isBroken = listSiteRuns(history, site, 'SITE').some(

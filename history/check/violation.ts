@@ -24,7 +24,7 @@ export type Violation = Base &
       }
     | { readonly rule: 'two servers' | 'displaced server'; readonly first: ContainerRun; readonly second: ContainerRun }
     | { readonly rule: 'damaged database'; readonly site: Site; readonly server: ContainerRun | undefined }
-    | { readonly rule: 'invented numbers' | 'no failover' | 'older version'; readonly site: Site }
+    | { readonly rule: 'invented numbers' | 'no failover' | 'older version' | 'wrong version'; readonly site: Site }
     | {
         readonly rule:
           | 'needless refusal'

@@ -12,6 +12,7 @@ import { hasStack } from './commands.js';
 import { describeContainers, formatService, isInOrder, listReleaseEffects } from './expectations.js';
 import type { Operator } from './operator.js';
 import { drawPush, push } from './pushes.js';
+import { rollBackCrashes } from './stateless.js';
 
 /** The check of `x-auto-update` is due every minute, and a backup may come first. */
 const AUTO_UPDATE_TIME: Millis = 150 * SECOND;
@@ -20,7 +21,7 @@ const AUTO_UPDATE_TIME: Millis = 150 * SECOND;
 const isInSets = (service: Service): boolean => listStorage(service).every((storage) => !findFolder(storage));
 
 export async function upgradeApp(operator: Operator, dice: Dice): Promise<void> {
-  const [before, wasInOrder] = [operator.project, isInOrder(operator)];
+  const [before, wasInOrder, start] = [operator.project, isInOrder(operator), operator.backend.clock.now()];
   const sites = before.services.filter((each) => canBeUpgraded(each) && (each.version ?? 1) < APP_VERSIONS);
   if (!hasStack(operator) || sites.length === 0) return;
   const site = sites.find(({ updatesItself }) => updatesItself) ?? dice.pick(sites);
@@ -46,10 +47,10 @@ export async function upgradeApp(operator: Operator, dice: Dice): Promise<void> 
   const skip = dice.chance(100) ? '--no-backup' : '';
   const rehearses = skip === '' && hasSetPolicy(before) && dice.chance(500) && !updatesItself;
   // No set has a volume with its own `x-backup`, so its upgrade rightly meets a question. Without any
-  // backups, only that of a stateless site meets none.
+  // backups, only that of a site without storage meets none. A stateless site never meets one.
   const isCovered = before.backup !== 'volumes' && before.services.every(isInSets);
-  const isHarmless =
-    wasInOrder && flaw === '' && (before.backup === 'off' ? listStorage(site).length === 0 : isCovered);
+  const needsNoSet = before.backup === 'off' ? listStorage(site).length === 0 : site.stateless !== undefined && !rehearses;
+  const isHarmless = wasInOrder && flaw === '' && (needsNoSet || (before.backup !== 'off' && isCovered));
   const expects = isHarmless ? listReleaseEffects(before, operator.project) : undefined;
   const flags = `--prune ${rehearses ? '--rehearse' : skip} ${dice.chance(400) ? '--rollback-on-failure' : ''}`;
   const bringImage = async (): Promise<boolean> => {
@@ -62,6 +63,7 @@ export async function upgradeApp(operator: Operator, dice: Dice): Promise<void> 
     return record?.outcome === 'ok';
   };
   const hasSucceeded = await bringImage();
+  await rollBackCrashes(operator, dice, start);
   if (failsOnce && dice.chance(500)) {
     await sleep(operator.backend.clock, OFFER_TIME + 30 * SECOND);
     return void (await operator.run('status'));

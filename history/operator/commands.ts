@@ -1,6 +1,7 @@
 /** The commands that the operator draws. Any of them may be refused. exclusions.ts lists the others. */
 import { SECOND, sleep, type Millis } from '../../lib/clock.js';
 import type { Dice } from '../../sim/dice.js';
+import { isRefused } from '../check/facts.js';
 import { AUTOMATIC_ROLLBACK, ROLLBACK_TIME } from '../check/recovery.js';
 import { getOutput, type CommandRecord, type Effect } from '../history.js';
 import { applyEdit, EDITS, repairRelease } from '../project/edits.js';
@@ -13,6 +14,7 @@ import { listMoveEffects, listReleaseEffects, listRollbackEffects, listVariableE
 import { backUpManagers, init, isHomeNode, join, leave, removeNode, restoreManagers } from './hosts.js';
 import { COMMIT_FLAGS, HOME, type Operator } from './operator.js';
 import { drawPush, push } from './pushes.js';
+import { expectMove, rollBackCrashes } from './stateless.js';
 
 export interface CommandKind {
   /** In how many of a thousand seeds it is drawn. */
@@ -62,7 +64,7 @@ async function runWithUndo(operator: Operator, line: string, undoing: string, ef
 }
 
 async function deploy(operator: Operator, dice: Dice): Promise<void> {
-  const [before, wasInOrder] = [operator.project, isInOrder(operator)];
+  const [before, wasInOrder, start] = [operator.project, isInOrder(operator), operator.backend.clock.now()];
   const risks = new Set<string>();
   const repair = dice.chance(800) && repairRelease(operator.project);
   if (repair) operator.edit(repair);
@@ -100,6 +102,7 @@ async function deploy(operator: Operator, dice: Dice): Promise<void> {
   if (isHarmless) operator.harmlessDeploy = { record, before };
   if (record.outcome === 'failed' && AUTOMATIC_ROLLBACK.test(getOutput(record)))
     await operator.waitUntilSteady(ROLLBACK_TIME);
+  await rollBackCrashes(operator, dice, start);
 }
 
 /** A second service on the data of the first, as to look into it. */
@@ -180,12 +183,13 @@ async function waitForDefaultSet(operator: Operator): Promise<void> {
   await operator.run('volume ls');
 }
 
-function drain(operator: Operator, dice: Dice): Promise<unknown> {
+async function drain(operator: Operator, dice: Dice): Promise<void> {
   const host = dice.pick(operator.nodes);
   const flags = dice.pick(['', '--wait', '--wait', '--move-volumes', '--move-volumes --wait', '--deadline 0s']);
   const change = dice.chance(900) ? `drain ${flags}` : 'pause';
   operator.undoings.add(`node update --availability active ${host}`);
-  return operator.run(`node update --availability ${change} ${host}`);
+  const record = await operator.run(`node update --availability ${change} ${host}`);
+  if (change !== 'pause' && !isRefused(record)) await expectMove(operator, host, record.start);
 }
 
 async function undo(operator: Operator, dice: Dice): Promise<void> {

@@ -1,5 +1,6 @@
 /** What the operator knows to be harmless, and which effects it must have. The checker allows for faults. */
 import { isDeepStrictEqual } from 'node:util';
+import type { ContainerRun } from '../backend.js';
 import { isReadOnly, isRefused } from '../check/facts.js';
 import type { CommandRecord, Effect } from '../history.js';
 import { listStorage, type Project, type Service } from '../project/project.js';
@@ -39,6 +40,12 @@ export const isInOrder = (operator: Operator): boolean =>
   operator.nodes.length === operator.topology.hosts.length &&
   operator.project.services.every(({ defect }) => !defect) &&
   operator.commands.slice(1).every(keepsOrder);
+
+/** It may outlast its repair in the file, after a refused deploy or a rollback. `runs`: oldest first. */
+export function hasBrokenRelease(runs: readonly ContainerRun[]): boolean {
+  const latest = new Map(runs.map((run) => [run.service, run]));
+  return [...latest.values()].some(({ service, env }) => service.startsWith(`${MAIN_STACK}_`) && 'DEFECT' in env);
+}
 
 /** Returns the options of a command that is harmless in a swarm that is in order. Undefined `effects`: it is not. */
 export const expectEffects = (operator: Operator, effects: readonly Effect[] | undefined) => ({

@@ -1,6 +1,5 @@
 /** After the faults, the operator takes back what they have done on purpose. For all else, they follow `status`. */
 import { MINUTE, SECOND, sleep, type Millis } from '../../lib/clock.js';
-import type { ContainerRun } from '../backend.js';
 import { isUnfinished } from '../check/facts.js';
 import { getOutput } from '../history.js';
 import type { Monitor } from '../monitor.js';
@@ -8,6 +7,7 @@ import { repairRelease } from '../project/edits.js';
 import { MAIN_STACK, SECOND_STACK } from '../project/stack-file.js';
 import { applyRemedy, readRemedies } from './advice.js';
 import { EXTRA_SERVICE } from './commands.js';
+import { hasBrokenRelease } from './expectations.js';
 import { init, join, removeNode } from './hosts.js';
 import { HOME, type NodeRow, type Operator } from './operator.js';
 import { isFollowing, push } from './pushes.js';
@@ -78,12 +78,6 @@ async function waitForWork(
   do await sleep(clock, 5 * SECOND);
   while (clock.now() < deadline && (await isBusy()));
   return true;
-}
-
-/** It may outlast its repair in the file, after a refused deploy or a rollback. `runs`: oldest first. */
-function hasBrokenRelease(runs: readonly ContainerRun[]): boolean {
-  const latest = new Map(runs.map((run) => [run.service, run]));
-  return [...latest.values()].some(({ service, env }) => service.startsWith(`${MAIN_STACK}_`) && 'DEFECT' in env);
 }
 
 /** A node that has left may be listed as ready for a while. */

@@ -154,7 +154,11 @@ const changeDataFolder = editService(
 
 const changeReplicas = editService(
   (service) => canShareData(service) || (service.program === 'app' && !service.storage && !service.sharesWith),
-  ({ replicas }) => [{ replicas: replicas === 1 ? 2 : 1 }, `replicas: ${replicas === 1 ? 2 : 1}`],
+  (service) => {
+    const least = service.stateless?.hasLogVolume ? 2 : 1;
+    const replicas = service.replicas === least ? least + 1 : least;
+    return [{ replicas }, `replicas: ${replicas}`];
+  },
 );
 
 interface EditKind {

@@ -80,6 +80,13 @@ export interface Service {
   readonly hasDumps?: boolean;
   /** It has a second volume, whose name changes with each release, and to which nothing writes. */
   readonly hasStaticVolume?: boolean;
+  /** Set for a site that writes only sessions, a cache and logs. Its numbers are in the database that it calls, if any. */
+  readonly stateless?: {
+    /** It has `Images.site`, whose code and /tmp are anonymous volumes. */
+    readonly hasImageVolumes: boolean;
+    /** Its logs are in a named volume. It then has several replicas, since a single one waits for that volume. */
+    readonly hasLogVolume: boolean;
+  };
   readonly hasCustomImage?: boolean;
   /** It has the variables of its clients too, as from one env file for all services. */
   readonly hasClientVariables?: boolean;
@@ -145,6 +152,9 @@ function drawServer(dice: Dice, id: string, own: Partial<Service>): Service {
 
 const drawExposure = (dice: Dice): NonNullable<Service['site']> =>
   dice.pick(['route', 'route', 'route', 'route', 'route without hold', 'port'] as const);
+
+/** Returns a site that needs no other service. */
+export const drawPages = (dice: Dice): Service => drawServer(dice, 'pages', { site: drawExposure(dice) });
 
 /** Only the first host has the project's own folders. */
 function drawPin(dice: Dice, { hosts }: Topology, { type }: Storage): Pick<Service, 'host'> {
@@ -272,7 +282,7 @@ export const canShareData = (service: Service): boolean =>
   listStorage(service).every(({ type }) => ['volume', 'fixed volume', 'project folder'].includes(type));
 
 export const canBeUpgraded = ({ id, savesAtStop }: Service): boolean =>
-  id === 'blog' || (id === 'notes' && !savesAtStop);
+  id === 'blog' || id === 'pages' || (id === 'notes' && !savesAtStop);
 
 function drawBackups(dice: Dice, services: readonly Service[]): Pick<Project, 'backup' | 'freezes' | 'restoresOnLoss'> {
   const backup = dice.pick(['none', 'stack', 'stack', 'stack', 'volumes', 'volumes'] as const);

@@ -2,11 +2,12 @@
 import { posix } from 'node:path';
 import {
   BACKUP_TARGET,
-  getAppImage,
+  CODE_FOLDER,
   HOST_ROOT,
   MOVING_IMAGE,
   PROJECT_ROOT,
   SHARED_ROOT,
+  withVersion,
   type Backend,
   type Images,
 } from '../backend.js';
@@ -27,7 +28,8 @@ export const SECRET = 'site_key';
 const RESTORE_AFTER = '3m';
 const APP_PORT = 8080;
 const APP_CHECK = `wget -qO /dev/null http://127.0.0.1:${APP_PORT}/health`;
-const SITE_KEYS = ['notes', 'blog', 'board'];
+const SITE_KEYS = ['notes', 'blog', 'board', 'pages'];
+const LOG_FOLDER = '/var/log/app';
 /** No run meets a backup with this schedule. */
 const LEAP_DAY = '0 3 29 2 *';
 
@@ -142,7 +144,8 @@ function renderStorage(
 export function getImage(service: Service, images: Images): string {
   const { program, hasCustomImage, savesAtStop, version, updatesItself } = service;
   if (updatesItself) return MOVING_IMAGE;
-  if (version !== undefined) return getAppImage(images, version);
+  if (service.stateless?.hasImageVolumes) return withVersion(images.site, version ?? 1);
+  if (version !== undefined) return withVersion(images.app, version);
   if (savesAtStop) return images.memoryStore;
   if (program === 'postgres' || program === 'dumper') return hasCustomImage ? images.customPostgres : images.postgres;
   return program === 'worker' || program === 'job' ? images.app : images[program];
@@ -163,6 +166,12 @@ const getDataPath = ({ target = '', subpath = '', dataFolder = '' }: Service, { 
 
 const getUploadPath = (service: Service, options: RenderOptions): string =>
   service.uploads?.isNested === false ? '/uploads' : posix.join(getDataPath(service, options), 'uploads');
+
+const listScratchFiles = ({ hasImageVolumes }: NonNullable<Service['stateless']>): string[] => [
+  '/tmp/sess_1',
+  `${LOG_FOLDER}/access.log`,
+  ...(hasImageVolumes ? [`${CODE_FOLDER}/cache/page.html`] : []),
+];
 
 function renderEnvironment(
   service: Service,
@@ -193,6 +202,7 @@ function renderEnvironment(
     UPLOAD_DIR: id === 'notes' && !savesAtStop ? getUploadPath(service, options) : undefined,
     SAVES_AT_STOP: savesAtStop ? 1 : undefined,
     COMPACTS_LOG: service.compactsLog ? 1 : undefined,
+    SCRATCH_FILES: service.stateless && listScratchFiles(service.stateless).join(),
     DATA_BY_HOSTNAME: service.keepsDataUnderHostname ? 1 : undefined,
     DATABASE_HOST: needed.find((each) => each.program === 'postgres')?.name,
     API_HOST: needed.find((each) => each.program === 'app')?.name,
@@ -250,6 +260,10 @@ function renderStackFile(project: Project, options: RenderOptions): string {
     return source;
   };
   const renderMounts = (service: Service): (string | object)[] => {
+    if (service.stateless?.hasLogVolume) {
+      volumes['logs'] = {};
+      return [`logs:${LOG_FOLDER}`];
+    }
     const owner = project.services.find(({ id }) => id === service.sharesWith) ?? service;
     if (!owner.storage) return [];
     const [{ target, subpath }, { uploads, isReadOnly, hasStaticVolume }] = [owner, service];

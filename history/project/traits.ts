@@ -3,6 +3,7 @@ import type { Dice } from '../../sim/dice.js';
 import {
   canBeUpgraded,
   canShareData,
+  drawPages,
   hasOnlyCopy,
   listStorage,
   type Project,
@@ -73,6 +74,21 @@ const addBranch: AddTrait = (project) =>
 const useDefaultBackups: AddTrait = ({ freezes: _, ...project }) => ({ ...project, backup: 'default' });
 const optOutOfBackups: AddTrait = (project) => (project.backup === 'none' ? { ...project, backup: 'off' } : undefined);
 
+/** The site that calls PostgreSQL mostly becomes one. Otherwise the project gets a further site, without a database. */
+const addStatelessSite: AddTrait = (project, dice) => {
+  const blog = project.services.find(({ id, updatesItself }) => id === 'blog' && !updatesItself);
+  const former = blog && dice.chance(800) ? blog : undefined;
+  const { storage: _storage, target: _target, ...site } = former ?? drawPages(dice);
+  const stateless = { hasImageVolumes: dice.chance(750), hasLogVolume: dice.chance(400) };
+  const update = {
+    ...(dice.chance(500) && { failure_action: 'rollback' }),
+    ...(dice.chance(400) && { order: 'start-first' }),
+  };
+  const replicas = dice.pick(stateless.hasLogVolume ? [2, 3] : [1, 1, 2]);
+  const others = project.services.filter((service) => service !== former);
+  return { ...project, services: [...others, { ...site, stateless, update, replicas }] };
+};
+
 /** `share`: in how many of a thousand seeds it is tried. */
 export const TRAITS = {
   'anonymous volume': { share: 180, add: addAnonymousVolume },
@@ -81,5 +97,6 @@ export const TRAITS = {
   'auto update': { share: 180, add: changeOne(canBeUpgraded, () => ({ updatesItself: true })) },
   'default backups': { share: 300, add: useDefaultBackups },
   'no backups': { share: 400, add: optOutOfBackups },
+  'stateless site': { share: 250, add: addStatelessSite },
 } satisfies Record<string, { share: number; add: AddTrait }>;
 export type TraitName = keyof typeof TRAITS;

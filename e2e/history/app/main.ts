@@ -9,12 +9,13 @@ import type { Answer, NumberStore } from './numbers.js';
 import { callPeer, openQuorumStore, PORT } from './peers.js';
 import { convertData } from './schema.js';
 import { SqliteStore } from './sqlite.js';
+import { readVersions, writeScratchFiles } from './stateless.js';
 
 const EXIT_LATER_MS = 3_000;
 const JOB_MS = 1_000;
 const { START_DELAY_MS, DEFECT, API_HOST, DATABASE_HOST, STORE_HOSTS, DATA_DIR, DATA_BY_HOSTNAME, PEER_HOSTS } =
   process.env;
-const { UPLOAD_DIR, SAVES_AT_STOP, COMPACTS_LOG, KEY_FILE, VERSION = '1' } = process.env;
+const { UPLOAD_DIR, SAVES_AT_STOP, COMPACTS_LOG, KEY_FILE, SCRATCH_FILES, CODE_DIR, VERSION = '1' } = process.env;
 const folder = DATA_DIR && join(DATA_DIR, DATA_BY_HOSTNAME ? hostname() : '');
 let unmetPeers = PEER_HOSTS?.split(',');
 
@@ -33,6 +34,13 @@ async function checkHealth(): Promise<Answer> {
   return {};
 }
 
+function queryStore(store: NumberStore | undefined, path: string): Promise<Answer> | undefined {
+  if (path === '/numbers') return store?.read();
+  if (path === '/check') return store?.check();
+  const [, number] = /^\/numbers\/(\d+)$/.exec(path) ?? [];
+  return number === undefined ? undefined : store?.add(Number(number));
+}
+
 /** Returns undefined for an unknown path. */
 async function answer(store: NumberStore | undefined, path: string): Promise<Answer | undefined> {
   if (path === '/health') return checkHealth();
@@ -43,10 +51,9 @@ async function answer(store: NumberStore | undefined, path: string): Promise<Ans
   if (DEFECT === 'errors') throw new Error('this release answers with errors');
   if (API_HOST) await callPeer(API_HOST, 'GET', '/api');
   if (path === '/api') return {};
-  if (path === '/numbers') return store?.read();
-  if (path === '/check') return store?.check();
-  const [, number] = /^\/numbers\/(\d+)$/.exec(path) ?? [];
-  return number === undefined ? undefined : store?.add(Number(number));
+  if (!SCRATCH_FILES) return queryStore(store, path);
+  writeScratchFiles(SCRATCH_FILES.split(','));
+  return { ...(await queryStore(store, path)), ...readVersions(CODE_DIR, Number(VERSION)) };
 }
 
 if (folder) convertData(folder, Number(VERSION));

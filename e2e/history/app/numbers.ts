@@ -13,6 +13,9 @@ export interface Answer {
   numbers?: number[];
   /** What is wrong with the data, or "". */
   damage?: string;
+  /** Of a stateless site: the version in its code's files, and that of its image. */
+  version?: number;
+  imageVersion?: number;
 }
 
 /** A place for the numbers of a site. */

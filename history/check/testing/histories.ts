@@ -3,6 +3,7 @@ import type { ContainerRun, Fault, SiteResponse } from '../../backend.js';
 import { decodeHistory, encodeHistory } from '../../history.js';
 import type { CallRecord, CommandRecord, FaultRecord, History, StatusReport, VolumeRisk } from '../../history.js';
 import { checkHistory } from '../check.js';
+import { isStateless } from '../facts.js';
 
 export const SITE = { name: 'blog.shop.test', stack: 'shop', key: 'blog', address: { hostname: 'blog.shop.test' } };
 export const SECONDS = 400;
@@ -77,7 +78,7 @@ function listCalls(servers: readonly ContainerRun[], { answer, pickServer, conte
   }).flat();
 }
 
-/** Returns the rules that the history breaks. It begins with a deploy, and has a site in front of `parts.runs`. */
+/** Returns the rules that the history breaks. It begins with a deploy, and has a site in front of `parts.runs`, unless those have a stateless one. */
 export function judge(parts: Partial<History>, behavior: Behavior = {}): string[] {
   const servers = parts.runs ?? [database('a', 'h1:volume/db1', 0)];
   const front = { ...database('web', '', 0), service: 'shop_blog', env: { SITE: 'blog' }, mounts: [] };
@@ -90,7 +91,7 @@ export function judge(parts: Partial<History>, behavior: Behavior = {}): string[
     ),
     recovery: { start: (SECONDS - 10) * 1000, end: SECONDS * 1000 },
     ...parts,
-    runs: [front, ...servers],
+    runs: servers.some(isStateless) ? servers : [front, ...servers],
     commands: [command(0, 'stack deploy shop'), ...(parts.commands ?? [])],
   };
   return [...new Set(checkHistory(decodeHistory(encodeHistory(history))).map(({ rule }) => rule))];

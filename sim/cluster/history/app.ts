@@ -7,6 +7,7 @@ import { dataOf } from '../postgres/programs.js';
 import type { Servers } from '../postgres/servers.js';
 import type { Surroundings } from '../surroundings.js';
 import type { RunningContainer } from './containers.js';
+import { serveStatelessSite } from './files.js';
 import type { Routing } from './routing.js';
 
 const ROW_BYTES = 4_008;
@@ -44,9 +45,10 @@ export class App {
 
   handle(app: RunningContainer, request: SiteRequest): SiteResponse | Promise<SiteResponse> {
     if (this.#isFrozen(app)) return this.#handleAfterThaw(app, request);
-    const { DEFECT, API_HOST, DATABASE_HOST, STORE_HOSTS } = app.run.env;
+    const { DEFECT, API_HOST, DATABASE_HOST, STORE_HOSTS, SCRATCH_FILES } = app.run.env;
     if (DEFECT === 'errors') return fail('this release answers with errors');
     if (API_HOST && !this.#routing.resolve(app, API_HOST)) return fail(`cannot connect to ${API_HOST}`);
+    if (SCRATCH_FILES) return this.#serveStateless(app, request);
     if (DATABASE_HOST) return this.#queryDatabase(app, DATABASE_HOST, request);
     if (STORE_HOSTS) return this.#queryStore(app, STORE_HOSTS.split(','), request);
     return answer(request, applyRequest(app, request), app);
@@ -63,6 +65,13 @@ export class App {
   async #handleAfterThaw(app: RunningContainer, request: SiteRequest): Promise<SiteResponse> {
     await sleep(this.#around.clock, POLL);
     return app.run.end === undefined ? this.handle(app, request) : fail('the connection has ended');
+  }
+
+  async #serveStateless(app: RunningContainer, request: SiteRequest): Promise<SiteResponse> {
+    const [versions, { DATABASE_HOST }] = [serveStatelessSite(app, this.#around.clock), app.run.env];
+    if (!DATABASE_HOST) return { outcome: 'ok', status: 200, ...versions };
+    const response = await this.#queryDatabase(app, DATABASE_HOST, request);
+    return response.outcome === 'ok' ? { ...response, ...versions } : response;
   }
 
   #queryStore(app: RunningContainer, names: readonly string[], request: SiteRequest): SiteResponse {

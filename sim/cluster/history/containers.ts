@@ -1,6 +1,6 @@
 /** The containers of all engines: when their programs listen, pass their checks and end. */
 import { SERVICE_NAME_LABEL, TASK_LABEL } from '../../../engine/labels.js';
-import { listLaterAppImages, type ContainerRun, type Images } from '../../../history/backend.js';
+import { listLaterVersions, SITE_VOLUMES, type ContainerRun, type Images } from '../../../history/backend.js';
 import type { Millis } from '../../../lib/clock.js';
 import { stripPrefixLength } from '../../../lib/ip.js';
 import { identifyDirectory } from '../host/directories.js';
@@ -10,16 +10,19 @@ import { CUSTOM_POSTGRES_IMAGE, POSTGRES_IMAGE } from '../postgres/files.js';
 import { runsPostgres, type Container } from '../postgres/programs.js';
 import type { Surroundings } from '../surroundings.js';
 import type { SimulatedRegistry } from './registry.js';
-import { convertData, openStore, writeCacheFile, type NumberStore } from './files.js';
+import { convertData, copyCode, openStore, writeCacheFile, type NumberStore } from './files.js';
 
 export const IMAGES: Images = {
   app: 'acme/app:1',
+  site: 'acme/site:1',
   store: 'acme/store:1',
   memoryStore: 'acme/redis:1',
   postgres: POSTGRES_IMAGE,
   customPostgres: CUSTOM_POSTGRES_IMAGE,
   redis: 'redis:7',
 };
+
+const SITE_IMAGES = [IMAGES.site, ...listLaterVersions(IMAGES.site).map(({ name }) => name)];
 
 const APP_START: Millis = 100;
 const POSTGRES_STARTS: readonly Millis[] = [800, 3_000, 8_000];
@@ -70,7 +73,8 @@ export class Containers {
     const { engine, checks } = host;
     engine.facts.apiVersion = ENGINE_API;
     for (const image of Object.values({ ...IMAGES })) engine.images.set(image, {});
-    for (const { name } of listLaterAppImages(IMAGES)) engine.images.set(name, {});
+    for (const { name } of listLaterVersions(IMAGES.app)) engine.images.set(name, {});
+    for (const name of SITE_IMAGES) engine.images.set(name, { volumes: SITE_VOLUMES });
     this.#registry.install(host);
     const listListening = (): RunningContainer[] =>
       this.running.filter((each) => each.host === host && each.isListening);
@@ -136,6 +140,7 @@ export class Containers {
     const [taskId, unmetPeers] = [labels[TASK_LABEL] ?? '', run.env['PEER_HOSTS']?.split(',') ?? []];
     const store = openStore({ host, container, run }, clock);
     if (run.image === IMAGES.redis && !store) writeCacheFile({ host, container, run }, clock);
+    if (SITE_IMAGES.includes(run.image)) copyCode({ host, container, run });
     const running = { host, container, run, addresses, taskId, store, isListening: false, unmetPeers };
     this.runs.push(run);
     this.#running.set(container, running);

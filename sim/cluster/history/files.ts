@@ -1,7 +1,7 @@
 /** What the app's program does with its data. e2e/history/app/ has the real one. */
 import { posix } from 'node:path';
 import { EXIT_CONVERTED, EXIT_NEWER_DATA, LOG_ENTRIES_MAX, LOG_ENTRY_BYTES } from '../../../e2e/history/app/numbers.js';
-import { getAppVersion, type ContainerRun } from '../../../history/backend.js';
+import { CODE_FOLDER, getAppVersion, type ContainerRun, type SiteResponse } from '../../../history/backend.js';
 import { must } from '../../../lib/assert.js';
 import type { Clock } from '../../../lib/clock.js';
 import { isWithin } from '../../../model/host-paths/binds.js';
@@ -50,6 +50,21 @@ export function writeCacheFile(program: Program, clock: Clock): void {
   for (const { target, isReadOnly, directory } of program.run.mounts)
     if (!isReadOnly && directory.includes(':volume/'))
       Object.assign(openFolder(program, target), { writes: toBit(0), modified: clock.now() });
+}
+
+/** An engine fills only a new volume with the files of the image. */
+export function copyCode(program: Program): void {
+  program.host.disk.mount(findMount(program, CODE_FOLDER).source).code ??= getAppVersion(program.run);
+}
+
+/** Writes the sessions, logs and cache of a stateless site, and returns its versions. */
+export function serveStatelessSite(program: Program, clock: Clock): Pick<SiteResponse, 'version' | 'imageVersion'> {
+  const { host, run } = program;
+  const findVolume = (path: string): string | undefined => run.mounts.find(({ target }) => isWithin(path, target))?.source;
+  for (const path of run.env['SCRATCH_FILES']?.split(',').filter(findVolume) ?? [])
+    Object.assign(openFolder(program, posix.dirname(path)), { writes: toBit(0), modified: clock.now() });
+  const imageVersion = getAppVersion(run);
+  return { imageVersion, version: host.disk.volumes.get(findVolume(CODE_FOLDER) ?? '')?.code ?? imageVersion };
 }
 
 function findDataFolder({ run, container: { config, id } }: Program): string | undefined {
