@@ -34,8 +34,7 @@ export const getImageVersion = (image: string): number => Number(/:(\d+)$/.exec(
 /** The app under a tag that moves. No host has it from the start. */
 export const MOVING_IMAGE = 'registry.test/acme/app:stable';
 
-export const getAppVersion = ({ image, env }: ContainerRun): number =>
-  Number(env['VERSION'] ?? getImageVersion(image));
+export const getAppVersion = ({ image, env }: ContainerRun): number => Number(env['VERSION'] ?? getImageVersion(image));
 
 export const listLaterVersions = (image: string): { name: string; version: number }[] =>
   Array.from({ length: APP_VERSIONS - 1 }, (_, index) => ({

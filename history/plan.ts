@@ -67,9 +67,6 @@ const TRAIT_WEIGHTS: Partial<Record<TraitName, Plan['weights']>> = {
   'stateless site': { 'stack deploy': 3, 'node update': 2 },
 };
 
-/** A seed that begins on the previous release gets none of these. That release would break their rules. */
-const NEW_TRAITS: readonly TraitName[] = ['default backups', 'no backups', 'stateless site'];
-
 type UnnumberedStep = Omit<CommandStep, 'number'> | Omit<FaultStep, 'number'>;
 
 /** Returns the names that `only` accepts. */
@@ -152,7 +149,8 @@ function withTraits(
   let project = drawn;
   for (const name of Object.keys(TRAITS) as TraitName[]) {
     const isThrown = dice.chance(TRAITS[name].share);
-    const isPossible = !isOutdated || !NEW_TRAITS.includes(name);
+    // The previous release guards the caches and logs of a stateless site as data.
+    const isPossible = !isOutdated || name !== 'stateless site';
     const changed = isPossible && (only?.includes(name) ?? isThrown) ? TRAITS[name].add(project, dice) : undefined;
     if (changed) names.push(name);
     project = changed ?? project;
@@ -233,12 +231,10 @@ export function drawPlan(seed: number, { only, steps: kept }: PlanOptions = {}):
     .map(([name, { weight = 1 }]) => [name, weight] as const);
   const mayUpgradeApp = project.services.some(canBeUpgraded);
   const needsUpgrades = isStateless || traits.includes('auto update');
-  const numbered = (mayUpgradeApp ? withAppUpgrades(seed, steps, only, needsUpgrades) : steps).map(
-    (step, index) => ({
-      ...step,
-      number: index + 1,
-    }),
-  );
+  const numbered = (mayUpgradeApp ? withAppUpgrades(seed, steps, only, needsUpgrades) : steps).map((step, index) => ({
+    ...step,
+    number: index + 1,
+  }));
   return {
     seed,
     topology,

@@ -172,11 +172,14 @@ test('history checker: a question about empty data needs new storage', () => {
 
 test('history checker: a harmless command meets no question of any kind, even during a fault', () => {
   const judgeCommands = (...commands: CommandRecord[]) => judge({ commands, faults: [fault('cut', 90, 120, 'h2')] });
-  const question = 'Error: shop_db: it may be public. To publish the port anyway, run swarm with --accept open-database';
+  const question =
+    'Error: shop_db: it may be public. To publish the port anyway, run swarm with --accept open-database';
   const refusal = command(100, 'stack deploy shop', question, { outcome: 'failed' });
   assert.deepEqual(judgeCommands(refusal), []);
   assert.deepEqual(judgeCommands({ ...refusal, expects: [] }), ['needless question']);
-  assert.deepEqual(judgeCommands(command(100, 'stack stop shop', 'Go on? [y/N]', { expects: [] })), ['needless question']);
+  assert.deepEqual(judgeCommands(command(100, 'stack stop shop', 'Go on? [y/N]', { expects: [] })), [
+    'needless question',
+  ]);
   const commit = { ...refusal, commit: { id: 'a', hasEnded: true, missingFlags: ['--accept=open-database'] } };
   const look = command(110, 'stack follow shop', '', { expects: [], requestedAt: 95_000 });
   assert.deepEqual(judgeCommands(commit), []);

@@ -88,7 +88,10 @@ const listQuestions = (command: CommandRecord): string[] =>
 /** The deploy of a commit is harmless if the operator's look at its effects is. */
 function isHarmless({ commands }: History, { expects, commit, start }: CommandRecord): boolean {
   const looksAtCommit = (look: CommandRecord): boolean =>
-    look.args[1] === 'follow' && look.expects !== undefined && (look.requestedAt ?? Infinity) <= start && start <= look.start;
+    look.args[1] === 'follow' &&
+    look.expects !== undefined &&
+    (look.requestedAt ?? Infinity) <= start &&
+    start <= look.start;
   return commit ? commands.some(looksAtCommit) : expects !== undefined;
 }
 

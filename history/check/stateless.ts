@@ -61,7 +61,9 @@ function hasDatabase(history: History, site: Site, lost: string, { start, end }:
 /** A minute after the loss of a host, that loss excuses no failure through the other hosts. */
 function checkLostHosts(history: History, site: Site): Violation[] {
   const { commands, faults, managers } = history;
-  const firstChange = commands.find((each) => changesSwarm(each) || /^node (promote|demote) /.test(formatCommand(each)));
+  const firstChange = commands.find(
+    (each) => changesSwarm(each) || /^node (promote|demote) /.test(formatCommand(each)),
+  );
   return faults.flatMap((fault): Violation[] => {
     const { type, host, start } = fault;
     const hasQuorum = managers.length >= 3 || !managers.includes(host);
@@ -119,7 +121,9 @@ function findRollbackRequest(
   release: CommandRecord,
   { service }: ContainerRun,
 ): CommandRecord | undefined {
-  const others = [...getOutput(release).matchAll(CHANGED_SERVICE)].map(([, name]) => name).filter((it) => it !== service);
+  const others = [...getOutput(release).matchAll(CHANGED_SERVICE)]
+    .map(([, name]) => name)
+    .filter((it) => it !== service);
   if (listSiteRuns(history, site, 'NEEDED_BY').some((run) => others.includes(run.service))) return undefined;
   const keys = history.commands.map((each) => readSiteKeys(each, site)).find(Boolean);
   // As in Docker Swarm, the file's word ends with the update.
@@ -139,7 +143,9 @@ function checkWantedRollbacks(history: History, site: Site): Violation[] {
     const { start, end, args } = release;
     const isRelease = readSiteKeys(release, site) !== undefined || args.includes('--image');
     if (!isRelease || isRefused(release) || release.outcome === 'unknown' || !isWell(start)) return [];
-    const broken = listSiteRuns(history, site, 'SITE').find((run) => crashes(run) && start <= run.start && run.start <= end);
+    const broken = listSiteRuns(history, site, 'SITE').find(
+      (run) => crashes(run) && start <= run.start && run.start <= end,
+    );
     const request = broken && findRollbackRequest(history, site, release, broken);
     if (!request) return [];
     const deadline = request.end + ROLLBACK_TIME;

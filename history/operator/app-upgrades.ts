@@ -49,7 +49,8 @@ export async function upgradeApp(operator: Operator, dice: Dice): Promise<void> 
   // No set has a volume with its own `x-backup`, so its upgrade rightly meets a question. Without any
   // backups, only that of a site without storage meets none. A stateless site never meets one.
   const isCovered = before.backup !== 'volumes' && before.services.every(isInSets);
-  const needsNoSet = before.backup === 'off' ? listStorage(site).length === 0 : site.stateless !== undefined && !rehearses;
+  const needsNoSet =
+    before.backup === 'off' ? listStorage(site).length === 0 : site.stateless !== undefined && !rehearses;
   const isHarmless = wasInOrder && flaw === '' && (needsNoSet || (before.backup !== 'off' && isCovered));
   const expects = isHarmless ? listReleaseEffects(before, operator.project) : undefined;
   const flags = `--prune ${rehearses ? '--rehearse' : skip} ${dice.chance(400) ? '--rollback-on-failure' : ''}`;

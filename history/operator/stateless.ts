@@ -24,7 +24,10 @@ export async function expectMove(operator: Operator, host: string, requestedAt: 
     (await listRuns()).some((run) => run.service === service && run.end === undefined);
   const deadline = backend.clock.now() + RESTART_TIME;
   while (backend.clock.now() < deadline && (await isThere())) await sleep(backend.clock, SECOND);
-  await operator.run(`service ps ${service}`, { expects: [{ type: 'containers', service, avoids: host }], requestedAt });
+  await operator.run(`service ps ${service}`, {
+    expects: [{ type: 'containers', service, avoids: host }],
+    requestedAt,
+  });
 }
 
 /** If a release since that time has made the site crash, the operator waits for its rollback, or mostly asks for one. */

@@ -60,7 +60,8 @@ export function copyCode(program: Program): void {
 /** Writes the sessions, logs and cache of a stateless site, and returns its versions. */
 export function serveStatelessSite(program: Program, clock: Clock): Pick<SiteResponse, 'version' | 'imageVersion'> {
   const { host, run } = program;
-  const findVolume = (path: string): string | undefined => run.mounts.find(({ target }) => isWithin(path, target))?.source;
+  const findVolume = (path: string): string | undefined =>
+    run.mounts.find(({ target }) => isWithin(path, target))?.source;
   for (const path of run.env['SCRATCH_FILES']?.split(',').filter(findVolume) ?? [])
     Object.assign(openFolder(program, posix.dirname(path)), { writes: toBit(0), modified: clock.now() });
   const imageVersion = getAppVersion(run);
