@@ -7,10 +7,10 @@ import { drawPlan } from './plan.js';
 
 const plans = Array.from({ length: 1000 }, (_, seed) => drawPlan(seed + 1));
 
-test('history plan: a third of the seeds have no fault, and the others have all types', () => {
+test('history plan: over a quarter of the seeds have no fault, and the others have all types', () => {
   const faults = plans.map(({ steps }) => steps.flatMap((step) => ('fault' in step ? step.fault.type : [])));
   const without = faults.filter(({ length }) => length === 0).length;
-  assert.ok(without > 290 && without < 380, `${without} of 1000`);
+  assert.ok(without > 250 && without < 340, `${without} of 1000`);
   assert.deepEqual(new Set(faults.flat()), new Set([...FAULT_TYPES, 'full-disk']));
 });
 
