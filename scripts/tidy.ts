@@ -1,4 +1,5 @@
 import { generatedDocs } from './docs/generated.js';
+import { checkAdvice } from './tidy/advice.js';
 import { checkAssertions } from './tidy/assertions.js';
 import { checkCalls } from './tidy/calls.js';
 import { checkCommentedNames } from './tidy/comments.js';
@@ -32,6 +33,7 @@ const checks = [
   checkCalls,
   checkAssertions,
   checkMessages,
+  checkAdvice,
   checkOperations,
   checkUnfinished,
   checkPages,

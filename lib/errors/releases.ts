@@ -21,7 +21,7 @@ export const releaseErrors = {
     { retryable: true },
   ),
   DIRECTORY_LINKED: defineError(
-    '{directory} is the same as {other} through a symbolic link, and {service} uses that. Two servers would corrupt the files. For separate data, give one of them another folder, or a volume. A new x-multi-writer applies after "swarm service update --force"',
+    '{directory} is the same as {other} through a symbolic link, and {service} uses that. Two servers would corrupt the files. For separate data, give one of them another folder, or a volume. A new label swarm.multi-writer, or its key, applies after "swarm service update --force"',
     'FAILED_PRECONDITION',
     { retryable: true },
   ),

@@ -121,7 +121,7 @@ function adviseOnRenamedVolume(spec: ServiceSpec, mount: TrackedMount, left: Dat
 
 /**
  * Says how the mount can get the volume `name`. With the stack's own name in it, the advice would lead each other stack
- * of that file to this volume.
+ * of that file to this volume. The default is for Docker's client, which does not set the variable.
  */
 export function formatKeepAdvice(
   spec: ServiceSpec,
@@ -130,7 +130,7 @@ export function formatKeepAdvice(
 ): string {
   const stack = spec.labels[STACK_LABEL];
   if (stack === undefined) return `use "--mount-add ${shellQuote(`source=${name},target=${target}`)}"`;
-  const nameInFile = name.startsWith(`${stack}_`) ? `\${COMPOSE_PROJECT_NAME}${name.slice(stack.length)}` : name;
+  const nameInFile = name.startsWith(`${stack}_`) ? `\${COMPOSE_PROJECT_NAME:-${stack}}${name.slice(stack.length)}` : name;
   const folder = findFolderMount(spec, source);
   if (!folder) return `give the volume "name: ${nameInFile}" in the stack file`;
   return `declare a top-level volume with "x-folder: ${folder.path}" and "name: ${nameInFile}"`;

@@ -6,6 +6,7 @@ import type { MemberWait } from '../../proto/gen/swarm/v1/MemberWait.js';
 import type { Service, ServiceSpec, Task } from '../../proto/types.js';
 import { isUpdating } from '../service/update-state.js';
 import { isDesiredToRun } from '../task/state.js';
+import { formatSetting } from '../service/label-settings.js';
 
 type AwaitedMember = Pick<MemberWait, 'name' | 'state'>;
 
@@ -42,7 +43,7 @@ export function adviseForcedUpdate(service: Service): string {
   return withOptOutAdvice(advice, service.spec);
 }
 
-export const OPT_OUT_ADVICE = 'If the tasks are independent, set "x-quorum: false"';
+export const OPT_OUT_ADVICE = `If the tasks are independent, set ${formatSetting('x-quorum', 'false')}`;
 
 /** A group that no user has named is a guess from the service's volumes, and may be wrong. */
 export const withOptOutAdvice = (advice: string, { quorum }: ServiceSpec): string =>

@@ -15,6 +15,7 @@ import { findMountedFolder, listEnclosingRecordNames } from '../volume/host-fold
 import { UNTRACKED_REASONS, findUntrackedReason } from '../volume/policy.js';
 import { isExcludedTarget, ADD_STACK_BACKUP_ADVICE, buildInheritedPolicy, resolveStackBackup } from './backup.js';
 import { isIncludedMount } from './folder-coverage.js';
+import { formatSetting } from '../service/label-settings.js';
 
 /** A volume or folder that a stack writes to. */
 export interface StackDataLocation {
@@ -144,9 +145,9 @@ export function describeMissingBackups(all: readonly StackDataLocation[], maxNam
   const advice = [
     has(undefined) && `To back up local volumes and the folders of the project, ${ADD_STACK_BACKUP_ADVICE}`,
     has('host folder', 'bind volume') &&
-      "To back up a host folder outside the project, name its mount's target in the service's x-backup-include",
+      `To back up a host folder outside the project, give its service ${formatSetting('x-backup-include', ['TARGET'])}`,
     unprotected.some(({ obstacle }) => obstacle) &&
-      'Name the targets of data that needs no backup here in x-backup-exclude',
+      `For data that needs no backup here, add ${formatSetting('x-backup-exclude', ['TARGET'])}`,
   ].filter(Boolean);
   return [`data without a backup: ${stacks.slice(0, MAX_STACKS_SHOWN).join('; ')}${more}. ${advice.join('. ')}`];
 }

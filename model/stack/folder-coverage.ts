@@ -161,7 +161,7 @@ function explainUncovered(
     if ([...view.nodes.values()].some((node) => isSpecial(node, path))) return undefined;
     if (!isLocalPath(view, path)) return describe('it is on a network file system');
     const inclusion = formatSetting('x-backup-include', [mount.target]);
-    return `is outside the project. To back it up, give the service ${inclusion}. To leave it out, use x-backup-exclude in the same way`;
+    return `is outside the project. To back it up, give the service ${inclusion}. To leave it out, use ${exclusion}`;
   }
   if (folder !== undefined)
     return mayHaveData(folder) ? describe('its path is a template, or leads into a volume') : undefined;

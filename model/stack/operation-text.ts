@@ -5,6 +5,7 @@
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { StackOperation } from '../../proto/types.js';
 import { formatProgressBytes, formatPauseDuration } from '../volume/operation-text.js';
+import { formatVolumeSetting } from '../service/label-settings.js';
 
 const PHASE_DESCRIPTIONS: Record<StackOperation['phase'], string> = {
   preparing: 'fetching project files and images',
@@ -43,4 +44,4 @@ export function describeStackOperationOutcome(stack: string, operation: StackOpe
 export const formatSuspectStackBackupAdvice = (stack: string): string =>
   `If that is right, accept it with "swarm stack backup --accept ${shellQuote(stack)}". ` +
   `Otherwise "swarm stack restore ${shellQuote(stack)}" brings back the last good set. ` +
-  'To leave out a queue or a cache, give its volume "x-backup: false"';
+  `To leave out a queue or a cache, set ${formatVolumeSetting('x-backup', 'false', 'VOLUME')}`;

@@ -16,6 +16,7 @@ import { isFrequentSchedule } from './frequent-schedule.js';
 import { findRestoreTestProblem, type RestoreTestProblem } from './restore-tests.js';
 import { truncateToSecond } from './spans.js';
 import { formatSuspectBackupAdvice, describeSuspectBackup } from './suspect.js';
+import { formatVolumeSetting } from '../service/label-settings.js';
 
 export interface BackupProblem {
   kind:
@@ -77,12 +78,12 @@ export function listVolumeBackupProblems(volume: Volume, now: Millis, ref = volu
 /** Data that default backups have never had is only a risk. */
 function listSkipProblems(
   { had_backup, since, message }: BackupSkip,
-  { backup_status: status, stacks: [stack = ''] }: Volume,
+  { name, backup_status: status, stacks: [stack = ''] }: Volume,
   now: Millis,
 ): BackupProblem[] {
   if (!had_backup) return [];
   const isTransient = status.last_good_at !== '' && now < parseTime(since) + limits.default_backup_grace_ms;
-  const advice = `Remove the cause, and use "swarm stack backup ${shellQuote(stack)}". If the data needs no backup, give the volume "x-backup: false"`;
+  const advice = `Remove the cause, and use "swarm stack backup ${shellQuote(stack)}". If the data needs no backup, set ${formatVolumeSetting('x-backup', 'false', name)}`;
   return [
     {
       kind: status.last_good_at === '' ? 'removed' : 'failed',

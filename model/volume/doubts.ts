@@ -38,6 +38,7 @@ import { createNodeNameLookup, formatVolumeRef } from './refs.js';
 import { truncateToSecond } from './spans.js';
 import { isClone } from './standby.js';
 import { awaitsSuccessor, listReplacedCopies } from './successors.js';
+import { formatVolumeSetting } from '../service/label-settings.js';
 
 /** The parts of the cluster's state that the texts depend on. */
 export interface DoubtView {
@@ -203,7 +204,7 @@ const DOUBT_DESCRIBERS: Record<
   },
   bypassed: ({ name, node_id, spread_services: services }, formatter) => ({
     text: `volume ${name} has its data on node ${formatter.formatNode(node_id)}, but all tasks of ${formatShortList(services)} use other copies`,
-    advice: `With one replica, or with x-shared, the tasks return to that data. To go on with another copy, use ${formatter.formatUseCommand()}`,
+    advice: `With one replica, or with ${formatVolumeSetting('x-shared', 'true', name)}, the tasks return to that data. To go on with another copy, use ${formatter.formatUseCommand()}`,
   }),
   split: (volume, formatter) => {
     const copies = volume.copies.filter(({ state }) => state === 'split');

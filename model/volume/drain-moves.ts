@@ -25,6 +25,7 @@ import { isBeingMoved } from './activity.js';
 import { resolveOnLossPolicy } from './binding.js';
 import { formatExactVolumeRef, listNodeIndependentVolumeNames, writesToVolume } from './names.js';
 import { getDataNodeId } from './sharing.js';
+import { formatVolumeSetting } from '../service/label-settings.js';
 
 /** The API client (`cluster`) with the methods that a drain needs, and the context (`call`) to pass to each of them. */
 type DrainAccess = ClusterAccess<'getCluster' | 'listVolumes' | 'listTasks' | 'moveVolume' | 'cancelVolumeOperation'>;
@@ -71,7 +72,7 @@ export async function ensureReplicasFollowMoves(
     if (strandedService === undefined || !mountingTasks.some((task) => writesToVolume(task, name))) continue;
     const why =
       `all replicas of ${strandedService} have their volume ${name} on ${getNodeName(node)}, and would not move with it. ` +
-      `Give the volume "x-shared: true", or "x-on-loss: empty" if they can do without its data`;
+      `Set ${formatVolumeSetting('x-shared', 'true', name)}. If they can do without its data, set ${formatVolumeSetting('x-on-loss', 'empty', name)}`;
     throw swarmError('DRAIN_WITHOUT_MOVE', { why, node: getNodeName(node) });
   }
 }
@@ -185,7 +186,7 @@ function findRefusal(
   if (wouldStartEmpty)
     return createRefusal(
       wouldStartEmpty.why,
-      `In a drain, its tasks would start empty on another node. To accept that, leave out --move-volumes. To prevent it, give the volume "x-on-loss: wait"`,
+      `In a drain, its tasks would start empty on another node. To accept that, leave out --move-volumes. To prevent it, set ${formatVolumeSetting('x-on-loss', 'wait', wouldStartEmpty.volume.name)}`,
     );
   if (moves.length > 0 || unmovable.length === 0) return undefined;
   return createRefusal(

@@ -98,7 +98,7 @@ function findVolumeProblem({
   backupMethod,
 }: StandbyCandidate): string | undefined {
   if (untrackedReason !== undefined) return untrackedReason;
-  if (isShared) return 'only one task may write to a database: remove x-shared';
+  if (isShared) return 'only one task may write to a database, so the volume must not be shared';
   if (mayStartEmpty) return 'on-loss "empty" would start an empty database beside the standby';
   if (isReadOnly) return 'the service mounts it read-only';
   if (hasSubpath) return 'the service mounts only a part of it, but a failover replaces the whole';

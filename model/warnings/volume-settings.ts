@@ -26,7 +26,7 @@ function listSharedWarnings(spec: ServiceSpec, { source, shared_by_tasks }: Volu
     : [
         createWarning(
           'ineffective_sharing',
-          `${spec.name}: x-shared changes nothing for the volume ${source}: ${reason}`,
+          `${spec.name}: sharing changes nothing for the volume ${source}: ${reason}`,
         ),
       ];
 }

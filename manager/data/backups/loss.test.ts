@@ -160,7 +160,7 @@ test('loss: the volumes of a task end on one node, even if the old one returns w
 test('loss: nothing is restored if another volume of the task must wait for the node', async () => {
   const world = await lost({ data: RESTORE, logs: { on_loss: 'wait' } });
   await world.pass(11 * MINUTE);
-  assert.match(failureOf(world), /its tasks also need logs, which has "x-on-loss: wait"$/);
+  assert.match(failureOf(world), /its tasks also need logs, which has on-loss "wait"$/);
   assert.equal(world.cluster.volume().node_id, 'h1');
 });
 

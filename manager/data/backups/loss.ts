@@ -167,7 +167,7 @@ function explainExcessiveAge(view: StoreView, volume: Volume, lostAt: Millis): s
       ? `is of unknown age${caveat ? `, since ${BACKUP_CAVEATS[caveat]}` : ''}`
       : `was ${formatSpan(lostAt - fallback.asOf)} old at the loss`;
   const source = fallback.kind === 'backup' ? 'last backup' : "standby's data";
-  return `the ${source} of ${volume.name} ${age}, and "max_age" of its x-on-loss is ${formatMillis(maxAge)}`;
+  return `the ${source} of ${volume.name} ${age}, and "max_age" of its on-loss policy is ${formatMillis(maxAge)}`;
 }
 
 /**
@@ -260,7 +260,7 @@ function checkRestorable(view: StoreView, volume: Volume): void {
       const subject = `its tasks also need ${other.name}, which`;
       const onLoss = resolveOnLossPolicy(other, view.cluster());
       if (onLoss === 'restore') return explainMissingBackup(view, other, subject);
-      return onLoss === 'wait' ? `${subject} has "x-on-loss: wait"` : undefined;
+      return onLoss === 'wait' ? `${subject} has on-loss "wait"` : undefined;
     }),
   ];
   const why = reasons.find((reason) => reason !== undefined);

@@ -177,7 +177,7 @@ test('plan: x-shared that cannot hold, or changes nothing', async () => {
   assert.match(await plan(c, apart), /^nginx: its constraints exclude h1, [^\n]* tasks wait$/);
   await c.deployAll(apart);
   assert.equal(c.shown('nginx'), 'pending: awaits_volume');
-  assert.match(await plan(c, { agent: { ...SHARED, mode: { global: {} } } }), /^agent: x-shared changes nothing/);
+  assert.match(await plan(c, { agent: { ...SHARED, mode: { global: {} } } }), /^agent: sharing changes nothing/);
 });
 
 test('drain --move-volumes: it is refused if no replica of a service would have its data', async () => {

@@ -55,7 +55,7 @@ test('empty data: a renamed volume needs consent', async () => {
 
 test("empty data: the advice for a stack's own volume suits each stack of the file", async () => {
   const shop = await startShop(app('db', 'shop_orders'));
-  assert.match(listProblems(shop, [app('db', 'shop_order')]), /"name: \$\{COMPOSE_PROJECT_NAME\}_orders"/);
+  assert.match(listProblems(shop, [app('db', 'shop_order')]), /"name: \$\{COMPOSE_PROJECT_NAME:-shop\}_orders"/);
 });
 
 test('empty data: the whole stack is compared, whatever else the change renames', async () => {

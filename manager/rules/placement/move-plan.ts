@@ -34,6 +34,7 @@ import { listBoundServices, formatNodeName, formatStoredVolumeRef } from '../vol
 import { listOperationVolumes } from '../volumes/operation.js';
 import { adviseOnSplitCopy } from '../volumes/split-advice.js';
 import type { StoreView } from '../../store/types.js';
+import { formatVolumeSetting } from '../../../model/service/label-settings.js';
 
 export interface VolumeMovePlan {
   nodeId: string;
@@ -190,7 +191,7 @@ function explainUnmovableVolume(view: StoreView, volume: Volume): string {
     return 'it is not certain where its data is. "swarm status" says why, and what to do';
   if (!has_data) return survey === 'done' ? 'no task has used it yet, so it has no data' : SURVEY_PENDING;
   if (in_use && services.length === 0)
-    return 'its service has several tasks, each of which uses the copy of its own node. With x-shared, they use one copy, and move with it. "swarm volume cp" copies one';
+    return `its service has several tasks, each of which uses the copy of its own node. With ${formatVolumeSetting('x-shared', 'true', volume.name)}, they use one copy, and move with it. "swarm volume cp" copies one`;
   const node = view.nodes.get(node_id);
   const name = formatNodeName(view, node_id);
   if (node?.status.state !== 'ready')

@@ -16,6 +16,7 @@ import { checkReferencesExist } from './references.js';
 import { withRouteSecretIds } from './routes.js';
 import { checkVariables } from './variables.js';
 import { checkBackupTargets } from './volumes.js';
+import { formatSetting } from '../../../model/service/label-settings.js';
 
 /**
  * Resolves the networks and route secrets that the specification refers to by name to the ids of the stored objects.
@@ -43,6 +44,6 @@ export function checkAgainstStored(view: StoreView, service: Pick<Service, 'id' 
 
 function checkRehearsals(view: StoreView, spec: Service['spec']): void {
   if (!wantsRehearsals(spec) || resolveStackBackup(spec, view.cluster())) return;
-  const why = `x-rehearse of ${spec.name} needs a stack whose backups are on`;
+  const why = `${spec.name} has ${formatSetting('x-rehearse', 'true')}, which needs a stack whose backups are on`;
   throw swarmError('REHEARSAL_IMPOSSIBLE', { why });
 }

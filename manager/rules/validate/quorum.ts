@@ -12,5 +12,5 @@ export function checkQuorum({ quorum, mode }: ServiceSpec): void {
   if (!isGroupName(quorum.group)) throw fieldError('quorum group', quorum.group, GROUP_NAME_DESCRIPTION);
   if (quorum.disabled) throw specError('a service cannot both name a quorum group and opt out of one');
   // A global service has no task on a drained node, so nothing would show that a member is missing.
-  if (!mode.replicated) throw specError('only a replicated service can be a member of a quorum group (x-quorum)');
+  if (!mode.replicated) throw specError('only a replicated service can be a member of a quorum group');
 }

@@ -106,7 +106,7 @@ function checkAutoUpdate(spec: ServiceSpec): void {
   const { image, never_pull } = spec.task_template.container_spec;
   if (never_pull) throw specError('auto-update needs a registry: nodes never pull the image of this service');
   if (withoutDigest(image) !== image && !/:[^/]+$/.test(withoutDigest(image))) {
-    const why = `${image} is always the same. To keep it, use --auto-update ""`;
+    const why = `${image} is always the same. To keep it, use "swarm service update --auto-update '' ${spec.name}"`;
     throw specError(`auto-update needs an image with a tag, such as nginx:1.27: ${why}`);
   }
   if (isJob(spec) && spec.schedule === '')

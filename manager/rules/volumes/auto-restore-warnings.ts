@@ -38,7 +38,7 @@ export function listAutoRestoreWarnings(view: StoreView, specs: readonly Service
     const allowed = listAllowedNodes(spec, context);
     const requiredNode = waiting ? undefined : findRequiredNode(view, spec, allowed);
     const obstacle: Obstacle | undefined = waiting
-      ? { text: `it also needs the volume ${waiting.name}, which has "x-on-loss: wait"` }
+      ? { text: `it also needs the volume ${waiting.name}, which has on-loss "wait"` }
       : explainNoOtherNode(spec, allowed, requiredNode ?? dataNode);
     if (restored.length === 0 || obstacle === undefined) return [];
     const names = formatShortList(restored.map(({ name }) => name));

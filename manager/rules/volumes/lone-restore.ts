@@ -7,6 +7,7 @@ import { shouldHaveNoTasks } from '../../../model/service/stopped.js';
 import { describeWholeRestore, findMembership, getDataStoreName } from '../../../model/volume/membership.js';
 import type { Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
+import { formatSetting } from '../../../model/service/label-settings.js';
 
 /**
  * Throws if this volume must not be restored alone: RESTORE_IMPOSSIBLE for an automatic restore, otherwise
@@ -19,7 +20,7 @@ export function checkLoneRestore(view: StoreView, volume: Volume, { isAutomatic 
   const { name, policy } = volume;
   const databaseName = getDataStoreName(membership.service.spec);
   if (isAutomatic) {
-    const why = `it has the data of one member of ${databaseName}, and old data would not agree with the other members. If they are independent, set "x-quorum: false"`;
+    const why = `it has the data of one member of ${databaseName}, and old data would not agree with the other members. If they are independent, set ${formatSetting('x-quorum', 'false')}`;
     throw swarmError('RESTORE_IMPOSSIBLE', { name, why });
   }
   if (policy.backup?.same_dump || !membership.services.every(shouldHaveNoTasks))

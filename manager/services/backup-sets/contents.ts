@@ -23,6 +23,7 @@ import type { StoreView } from '../../store/types.js';
 import type { ReadonlyTable } from '../../store/object-table.js';
 import { listStackServices } from '../deploys/stack.js';
 import { toMissingVolume } from './missing.js';
+import { formatVolumeSetting } from '../../../model/service/label-settings.js';
 
 const createBackupError = (stack: string, why: string): Error => swarmError('STACK_BACKUP_IMPOSSIBLE', { stack, why });
 
@@ -71,7 +72,7 @@ export function planBackupSetVolumes(
   if (volumes.length > limits.set_volumes_max)
     throw createBackupError(
       stack,
-      `it has more than ${limits.set_volumes_max} volumes. Leave some out with "x-backup: false"`,
+      `it has more than ${limits.set_volumes_max} volumes. Leave some out with ${formatVolumeSetting('x-backup', 'false', 'VOLUME')}`,
     );
   const refusals = volumes.filter(isJudged).flatMap((volume) => {
     const error = findSetRefusal(view, volume);

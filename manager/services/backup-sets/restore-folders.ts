@@ -14,6 +14,7 @@ import type { Mount, Service, SetManifest, SetVolume, StackOperation } from '../
 import type { StoreView } from '../../store/types.js';
 import { listStackServices } from '../deploys/stack.js';
 import type { RestoredVolumePlacement } from './plan-volumes.js';
+import { formatSetting } from '../../../model/service/label-settings.js';
 
 type FolderEntry = Pick<SetVolume, 'name' | 'host_folder'>;
 
@@ -116,5 +117,5 @@ export function describeReadOnlyFolders(view: StoreView, { set, services }: Stac
     .flatMap((mount) => (mount.read_only ? [] : (findMountedFolder(mount) ?? [])));
   const paths = [...new Set(written)].filter((path) => kept.includes(path));
   if (paths.length === 0) return '';
-  return `. The copy can only read ${formatShortList(paths)}, which the set lacks. If the app must write there, name the mount's target in x-backup-include`;
+  return `. The copy can only read ${formatShortList(paths)}, which the set lacks. If the app must write there, give its service ${formatSetting('x-backup-include', ['TARGET'])}, with the mount's target`;
 }

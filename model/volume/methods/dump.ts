@@ -8,6 +8,7 @@
 import { looksClustered } from '../../disruption/members.js';
 import { createWarning, type Warning } from '../../warnings/warning.js';
 import type { BackupMethod } from './method.js';
+import { formatSetting } from '../../service/label-settings.js';
 
 export const dumpMethod: BackupMethod = {
   summary: 'stores the output of a command such as pg_dump',
@@ -38,7 +39,7 @@ export const dumpMethod: BackupMethod = {
       warnings.push(
         createWarning(
           'members_dumped_apart',
-          `${spec.name}: each member is restored from its own dump of the volume ${source}, so they may disagree. If one dump has all data, add "same_dump: true" to x-backup. If the members are independent, set "x-quorum: false"`,
+          `${spec.name}: each member is restored from its own dump of the volume ${source}, so they may disagree. If one dump has all data, add "same_dump: true" to x-backup. If the members are independent, set ${formatSetting('x-quorum', 'false')}`,
         ),
       );
     return warnings;
