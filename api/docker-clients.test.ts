@@ -155,6 +155,19 @@ test('a rollback that keeps the policy of a volume keeps its label too', async (
   assert.deepEqual([web().spec.task_template.container_spec.env, web().spec.volumes[0]?.on_loss], [['A=1'], 'wait']);
 });
 
+test("a question tells Docker's client the label that works, and the command of swarm that answers", async (t) => {
+  const swarm = await startSwarm(t);
+  const volumes = ['data:/var/lib/postgresql/data'];
+  await swarm.deploy(createFile({ image: 'db:1', volumes }));
+  await assert.rejects(swarm.deploy(createFile({ image: 'db:2', volumes })), /"x-converts-data: false"/);
+  const { message = '' } = await swarm.deployByDocker({}, 'db:2');
+  assert.doesNotMatch(message, /\bx-[a-z]/);
+  assert.match(message, /"swarm stack deploy --accept upgrade-without-backup -c FILE shop"/);
+  const [, label = '', value = ''] =
+    /the label (\S+)=(\S+) \(in deploy\.labels, or with --label-add\)/.exec(message) ?? [];
+  assert.deepEqual(await swarm.deployByDocker({ [label]: value }, 'db:2'), { Warnings: null });
+});
+
 test("a harmless release by Docker's client prints nothing, and a warning comes once", async (t) => {
   const { deploy, deployByDocker, run, update } = await startSwarm(t);
   await run('swarm update --default-backups');

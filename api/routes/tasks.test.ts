@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
 import { filterTasks } from '../../manager/rules/objects/filters.js';
+import { formatSetting } from '../../model/service/label-settings.js';
 import type { ListRequest } from '../../proto/gen/swarm/v1/ListRequest.js';
 import { makeNode, makeTask } from '../../proto/objects.js';
 import type { Task } from '../../proto/types.js';
@@ -67,4 +68,10 @@ test('tasks: on a host that has only lost its daemon, a task keeps its requests 
 test('tasks: a replaced task on a lost host keeps its last known state, as in Docker', async (t) => {
   const { get } = await startApi(t, [makeWebTask('off', 'shutdown')]);
   assert.equal((await get<TaskJson>('/tasks/off')).Status.State, 'running');
+});
+
+test("tasks: the advice in an error is in Docker's syntax", async (t) => {
+  const task = makeTask({ id: 't', status: { err: `Add ${formatSetting('x-multi-writer', ['/data'])}` } });
+  const { Status } = await (await startApi(t, [task])).get<TaskJson>('/tasks/t');
+  assert.equal(Status.Err, 'Add the label swarm.multi-writer=/data (in deploy.labels, or with --label-add)');
 });

@@ -130,7 +130,9 @@ export function formatKeepAdvice(
 ): string {
   const stack = spec.labels[STACK_LABEL];
   if (stack === undefined) return `use "--mount-add ${shellQuote(`source=${name},target=${target}`)}"`;
-  const nameInFile = name.startsWith(`${stack}_`) ? `\${COMPOSE_PROJECT_NAME:-${stack}}${name.slice(stack.length)}` : name;
+  const nameInFile = name.startsWith(`${stack}_`)
+    ? `\${COMPOSE_PROJECT_NAME:-${stack}}${name.slice(stack.length)}`
+    : name;
   const folder = findFolderMount(spec, source);
   if (!folder) return `give the volume "name: ${nameInFile}" in the stack file`;
   return `declare a top-level volume with "x-folder: ${folder.path}" and "name: ${nameInFile}"`;

@@ -1,5 +1,6 @@
 /** Converts services to the JSON of the Docker API. */
 import { getDockerUpdateState } from '../service/canary.js';
+import { toDockerSyntax } from '../service/label-settings.js';
 import { isJob } from '../service/mode.js';
 import type { Service, ServiceSpec } from '../../proto/types.js';
 import type { ListedService } from '../cluster-api.js';
@@ -30,7 +31,11 @@ export function toServiceJson(service: Service, { api, insertDefaults = false }:
   return {
     ...(toDockerJson({
       ...rest,
-      update_status: status && { ...status, state: getDockerUpdateState(service) },
+      update_status: status && {
+        ...status,
+        state: getDockerUpdateState(service),
+        message: toDockerSyntax(status.message),
+      },
     }) as Json),
     // Jobs that wait for their schedule also need a status: the docker command crashes without it.
     ...(isJobAwaitingRun && { JobStatus: { JobIteration: { Index: 0 }, LastExecution: '0001-01-01T00:00:00Z' } }),

@@ -1,6 +1,7 @@
 /** Converts tasks to the JSON of the Docker API. */
 import { toDockerJson } from './docker-json.js';
 import type { Network, Task, TaskSpec, TaskState } from '../../proto/types.js';
+import { toDockerSyntax } from '../service/label-settings.js';
 import { getApparentState } from '../task/readiness.js';
 import { isStrandedWhileRunning } from '../task/stranded.js';
 
@@ -50,7 +51,7 @@ function toTaskJson(task: Task, state: TaskState, Spec: object, attachments: rea
     ...(slot > 0 && { slot }),
     ...(job_iteration && { job_iteration }),
     generic_resources: task.assigned_generic_resources,
-    status: { timestamp, state, message, err, container_status },
+    status: { timestamp, state, message, err: toDockerSyntax(err), container_status },
   }) as { Status: object };
   return {
     ...json,

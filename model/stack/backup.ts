@@ -28,7 +28,8 @@ import { buildDefaultRetention } from '../volume/retention.js';
  */
 const DEFAULT_RETENTION = { last: 3, daily: 7, weekly: 4 };
 
-export const ADD_STACK_BACKUP_ADVICE = 'add "x-backup: {to: TARGET}" at the top of the stack file, and use "swarm stack deploy"';
+export const ADD_STACK_BACKUP_ADVICE =
+  'add "x-backup: {to: TARGET}" at the top of the stack file, and use "swarm stack deploy"';
 
 export const getBackupSetRetention = ({
   keep,
@@ -82,7 +83,8 @@ export function findWantedBackupPolicy(spec: ServiceSpec): StackBackupPolicy | u
 export function explainMissingStackBackups(services: readonly Service[], cluster: Cluster | undefined): string {
   if (services.some(({ spec }) => COPY_LABEL in spec.labels))
     return `it is a copy of another stack. To back it up, ${ADD_STACK_BACKUP_ADVICE}`;
-  if (makesDefaultBackups(cluster)) return 'its stack file has "x-backup: false" at the top. Remove that, and use "swarm stack deploy"';
+  if (makesDefaultBackups(cluster))
+    return 'its stack file has "x-backup: false" at the top. Remove that, and use "swarm stack deploy"';
   const command = cluster?.spec.default_backups_off ? 'swarm update --default-backups' : 'swarm upgrade';
   return `the swarm makes no default backups. Use "${command}", or ${ADD_STACK_BACKUP_ADVICE}`;
 }

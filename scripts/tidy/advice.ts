@@ -66,5 +66,7 @@ function listUnlabeledKeys(text: string, path: string): string[] {
 /** Returns the fixed parts of a string or a template. */
 function readText(node: ts.Node): string {
   if (ts.isStringLiteral(node) || ts.isNoSubstitutionTemplateLiteral(node)) return node.text;
-  return ts.isTemplateExpression(node) ? [node.head, ...node.templateSpans.map(({ literal }) => literal)].map(({ text }) => text).join(' ') : '';
+  return ts.isTemplateExpression(node)
+    ? [node.head, ...node.templateSpans.map(({ literal }) => literal)].map(({ text }) => text).join(' ')
+    : '';
 }

@@ -132,7 +132,10 @@ test('downtime of a store: it is down without its majority', async () => {
 test('downtime of a guessed store: the line says how to opt out, and that ends the guess', async () => {
   const workers = { ...SLOTS, ...replicas(2) };
   const cluster = await deploy(workers);
-  assert.match(forecastChange(cluster, { app: { ...workers, image: 'app:2' } }), /set "x-quorum: false" or the label swarm\.quorum=false$/);
+  assert.match(
+    forecastChange(cluster, { app: { ...workers, image: 'app:2' } }),
+    /set "x-quorum: false" or the label swarm\.quorum=false$/,
+  );
   assert.equal(forecastChange(cluster, { app: { ...workers, image: 'app:2', quorum: { disabled: true } } }), '');
 });
 

@@ -160,7 +160,10 @@ test('quorum: the advised flags force an update beside a lost replica', async ()
   await cluster.deploy('db', replicas('app:2'));
   await pass();
   assert.equal(images(), '11');
-  assert.match(judge('db')[0]?.awaited ?? '', /which is down\. .*--ignore-quorum db"\. .* set "x-quorum: false" or the label swarm\.quorum=false$/);
+  assert.match(
+    judge('db')[0]?.awaited ?? '',
+    /which is down\. .*--ignore-quorum db"\. .* set "x-quorum: false" or the label swarm\.quorum=false$/,
+  );
   await force('db');
   await pass();
   assert.deepEqual([images(), seen.fewest], ['22', 1]);
