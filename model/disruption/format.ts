@@ -10,6 +10,7 @@ import type { AffectedSite } from '../../proto/gen/swarm/v1/AffectedSite.js';
 import type { ServiceDowntime } from '../../proto/gen/swarm/v1/ServiceDowntime.js';
 import { describeAnonymousVolume, formatCacheAdvice } from '../volume/anonymous.js';
 import type { DowntimeAction, DowntimeRemedy } from './downtime.js';
+import { formatSetting } from '../service/label-settings.js';
 import { OPT_OUT_ADVICE } from './member-wait.js';
 import type { DisruptionReason } from './order.js';
 
@@ -93,7 +94,7 @@ const REMEDIES: Phrases<DowntimeRemedy> = {
   ingress_port: () => `To avoid that, publish in ingress mode, and use ${START_FIRST}`,
   other_node: () => 'To avoid that, add a node that can run it',
   more_members: () => 'To avoid that, run at least three members',
-  quorum: () => 'To stop the servers of its replica set in turn, give them the same x-quorum',
+  quorum: () => `To stop the servers of its replica set in turn, give each ${formatSetting('x-quorum', 'NAME')}`,
   no_deadline: ({ reason }) =>
     `Without --deadline, it keeps running${reason === 'data_not_moved' ? ' until then' : ''}`,
   freeze: () => FREEZE_ADVICE,

@@ -1,6 +1,7 @@
 // Tier: rest
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { Endpoint } from '../../docker-api/endpoint.js';
 import { Cluster } from '../cluster.js';
 
 const LOOP = ['sh', '-c', 'trap "exit 0" TERM; sleep 100000 & wait'];
@@ -61,6 +62,12 @@ test('host: tasks bound to it wait, run on without the daemon, and restart after
   const before = await cluster.containers('h2');
   const replicas = () => cluster.swarm('service', 'ls', '--format', '{{.Name}} {{.Replicas}}');
   const errors = (service: string) => cluster.swarm('service', 'ps', '--no-trunc', '--format', '{{.Error}}', service);
+  const api = new Endpoint(cluster.lab, 'h1');
+  /** Traefik asks in this way, and sends requests to the tasks whose state is "running". */
+  const listProxyStates = async (): Promise<string[]> => {
+    const filters = { service: ['db'], 'desired-state': ['running'] };
+    return (await api.get<{ Status: { State: string } }[]>('/tasks', filters)).map(({ Status }) => Status.State);
+  };
 
   await cluster.lab.kill('h2', 'swarmd');
   await cluster.until('h2 is down', () => cluster.node('h2').status.state === 'down');
@@ -69,6 +76,7 @@ test('host: tasks bound to it wait, run on without the daemon, and restart after
   );
   assert.equal(await replicas(), 'agent 1/1\ndb 0/1\n');
   assert.match(await errors('db'), /^"its node is down, and no other may run it"$/m);
+  assert.deepEqual(await listProxyStates(), ['running'], 'its host answers, and no other task serves');
   await cluster.lab.startSwarmd('h2');
   await cluster.until('both are heard of again', () =>
     ['db', 'agent'].every((name) => cluster.running(name).every(({ status }) => !status.unheard)),
@@ -79,6 +87,9 @@ test('host: tasks bound to it wait, run on without the daemon, and restart after
 
   await cluster.lab.powerOff('h2');
   await cluster.until('h2 is down', () => cluster.node('h2').status.state === 'down');
+  await cluster.until('db waits for it', () => cluster.tasks('db').some(({ status }) => status.unheard));
+  assert.deepEqual(await listProxyStates(), ['pending']);
+  assert.equal(await api.docker('service', 'ls', '--filter', 'name=db', '--format', '{{.Replicas}}'), '0/1');
   await cluster.lab.boot('h2');
   await cluster.lab.startSwarmd('h2');
   await cluster.until('both run anew', () =>

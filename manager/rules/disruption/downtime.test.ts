@@ -155,7 +155,7 @@ test('downtime of a replica set: its services share a line, which names x-quorum
   await cluster.settle(MINUTE);
   assert.match(
     forecastChange(cluster, members(['a', 'b', 'c'], { image: 'app:2' })),
-    /^Downtime: each of a, b, c is down .* since it writes to its volume\. .* the same x-quorum$/,
+    /^Downtime: each of a, b, c is down .* since it writes to its volume\. .* give each "x-quorum: NAME" or the label swarm\.quorum=NAME$/,
   );
 });
 
