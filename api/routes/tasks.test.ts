@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
 import { filterTasks } from '../../manager/rules/objects/filters.js';
 import { formatSetting } from '../../model/service/label-settings.js';
-import type { ListRequest } from '../../proto/gen/swarm/v1/ListRequest.js';
 import { makeNode, makeTask } from '../../proto/objects.js';
 import type { Task } from '../../proto/types.js';
 import { ask, stage } from '../testing/api.js';
@@ -36,7 +35,7 @@ async function startApi(t: TestContext, tasks: Task[]) {
     cluster: {
       listNodes: () => Promise.resolve({ nodes }),
       listNetworks: () => Promise.resolve({ networks: [] }),
-      listTasks: (request) => Promise.resolve({ tasks: filterTasks(tasks, request as ListRequest) }),
+      listTasks: (request) => Promise.resolve({ tasks: filterTasks(tasks, request) }),
       getTask: ({ ref }) => Promise.resolve(tasks.find(({ id }) => id === ref) ?? assert.fail(ref)),
     },
   });
