@@ -2,7 +2,13 @@
 import { toFullImageName, withoutDigest } from './reference.js';
 
 /** A longer number without dots may be a commit's hash. What follows a hyphen names a variant, as in "-alpine". */
-const VERSION_TAG = /^(.*):v?(\d+(?:\.\d+)+|\d{1,4})(?:-[^/]*)?$/;
+const VERSION_TAG = /^(.*):v?(\d+(?:\.\d+)+|\d{1,4})(-[^/]*)?$/;
+
+interface TagVersion {
+  repository: string;
+  numbers: number[];
+  variant: string;
+}
 
 /** Returns a negative number if `a` has the lower version, and 0 if the tags do not tell, as with "1.25" and "1.25.4". */
 export function compareTagVersions(a: string, b: string): number {
@@ -11,7 +17,7 @@ export function compareTagVersions(a: string, b: string): number {
   return first.numbers.map((number, index) => number - (second.numbers[index] ?? number)).find(Boolean) ?? 0;
 }
 
-function parseTagVersion(image: string): { repository: string; numbers: number[] } | undefined {
-  const [, repository, version] = VERSION_TAG.exec(toFullImageName(withoutDigest(image))) ?? [];
-  return repository && version ? { repository, numbers: version.split('.').map(Number) } : undefined;
+export function parseTagVersion(image: string): TagVersion | undefined {
+  const [, repository, version, variant = ''] = VERSION_TAG.exec(toFullImageName(withoutDigest(image))) ?? [];
+  return repository && version ? { repository, numbers: version.split('.').map(Number), variant } : undefined;
 }

@@ -43,7 +43,7 @@ interface VersionOnData {
   upgrade: AppUpgrade | null;
 }
 
-function findVersionOnData(view: StoreView, service: Service): VersionOnData {
+export function findVersionOnData(view: StoreView, service: Service): VersionOnData {
   const current = findCurrentAppUpgrade(service);
   if (current && judgeUpgradeStart(view, service) === 'not_started')
     return { image: current.former_image, revision: current.former_revision, upgrade: service.former_app_upgrade };

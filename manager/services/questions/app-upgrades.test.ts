@@ -137,6 +137,20 @@ test('upgrade without backup: data that the sets lack needs consent once', async
   assert.deepEqual(listCodes(world, withNfsVolumes(createSpec('3'), 'videos')), ['UPGRADE_WITHOUT_BACKUP']);
 });
 
+test("upgrade without backup: a database's patch release asks nothing, unlike its next series", async () => {
+  const createDatabase = (tag: string): ServiceSpec =>
+    withNfsVolumes(createAppSpec('', { image: `postgres:${tag}`, mounts: [] }), 'data');
+  const world = await UpgradeWorld.open([createDatabase('16.3')]);
+  for (const tag of ['16.4', '16.5']) {
+    await world.update(createDatabase(tag));
+    await world.pass();
+    assert.deepEqual(world.listRunning(), [`postgres:${tag}`]);
+  }
+  const refusal = { code: 'UPGRADE_WITHOUT_BACKUP', message: /the label swarm\.converts-data=false/ };
+  await assert.rejects(world.update(createDatabase('17.0')), refusal);
+  await world.update(createDatabase('16.5'));
+});
+
 test('upgrade without backup: a new volume needs consent only at the upgrade after the one that adds it', async () => {
   const createSpec = (version: string, source: string) => {
     const spec = createAppSpec(version, { stack_backup: null, backup_opt_out: { stack: true } });

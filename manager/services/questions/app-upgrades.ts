@@ -1,6 +1,7 @@
 /** Asks before an earlier image meets a converted store, and before an upgrade converts one that no backup set has. Pure. */
 import { formatShortList } from '../../../lib/short-list.js';
 import { listConvertibleData, mayConvertData } from '../../../model/app-upgrade/definition.js';
+import { isPatchRelease } from '../../../model/app-upgrade/patch-release.js';
 import { findUpgradeSet } from '../../../model/app-upgrade/sets.js';
 import { hasStore } from '../../../model/app-upgrade/stores.js';
 import { adviseOnUpgradeSet, EXEMPTION_ADVICE } from '../../../model/app-upgrade/text.js';
@@ -9,7 +10,7 @@ import { STACK_LABEL } from '../../../model/labels.js';
 import type { ChangeProposal } from '../../../model/questions/proposal.js';
 import { createQuestion, type Question } from '../../../model/questions/question.js';
 import type { ServiceSpec } from '../../../proto/types.js';
-import { isRollForward, listProposedUpgrades } from '../../rules/specs/app-upgrades.js';
+import { findInheritedImage, findVersionOnData, isRollForward, listProposedUpgrades } from '../../rules/specs/app-upgrades.js';
 import { findLaterVersion } from '../../rules/specs/later-version.js';
 import { computeUpgradeCoverage } from '../../rules/specs/upgrade-coverage.js';
 import { listNeighbors } from '../../rules/tasks/app-data.js';
@@ -29,9 +30,15 @@ export function findAppUpgradeRisks(proposal: ChangeProposal, moment: StoreMomen
     const startsAutoUpdates = spec.auto_update !== '' && !(before?.auto_update && before.canary);
     return [
       ...(isUpgrade || startsAutoUpdates ? askAboutCanaries(view, spec, specs) : []),
-      ...(isUpgrade && !proposal.skipsBackup ? askAboutUnbackedData(view, spec, specs) : []),
+      ...(isUpgrade && !proposal.skipsBackup && !isPatch(view, spec, specs) ? askAboutUnbackedData(view, spec, specs) : []),
     ];
   });
+}
+
+function isPatch(view: StoreView, spec: ServiceSpec, specs: readonly ServiceSpec[]): boolean {
+  const stored = view.services.byName(spec.name);
+  const formerImage = stored ? findVersionOnData(view, stored).image : findInheritedImage(view, spec, specs);
+  return formerImage !== undefined && isPatchRelease(spec, formerImage);
 }
 
 function askAboutEarlierImage({ view, now }: StoreMoment, spec: ServiceSpec, proposal: ChangeProposal): Question[] {
@@ -40,7 +47,7 @@ function askAboutEarlierImage({ view, now }: StoreMoment, spec: ServiceSpec, pro
   if (!later) return [];
   const stack = spec.labels[STACK_LABEL] ?? '';
   const set = findUpgradeSet(view, { app_upgrade: later.upgrade }, view.stackBackups.get(stack), now);
-  const advice = set ? adviseOnUpgradeSet(stack, set) : EXEMPTION_ADVICE;
+  const advice = set ? `${adviseOnUpgradeSet(stack, set)}. ${EXEMPTION_ADVICE}` : EXEMPTION_ADVICE;
   return [createQuestion('EARLIER_IMAGE', [spec.name], `${spec.name}: ${later.risk}. ${advice}`)];
 }
 
@@ -67,11 +74,11 @@ function listUnbackedPlaces(view: StoreView, spec: ServiceSpec, neighbors: reado
   return [...new Set(uncovered.map(({ mount }) => `the ${formatDirectory(mount.named)}`))];
 }
 
-/** A volume that came with the last upgrade was empty then, so nobody was asked about it. */
+/** Nobody was asked about a patch release, nor about a volume that came with the last upgrade, and was empty then. */
 function listAcceptedPlaces(view: StoreView, spec: ServiceSpec): string[] {
   const service = view.services.byName(spec.name);
   const last = findSpecAtLastUpgrade(view, spec);
-  if (!service || !last) return [];
+  if (!service?.app_upgrade || !last || isPatchRelease(last, service.app_upgrade.former_image)) return [];
   const revisions = view.serviceRevisions.byService(service.id);
   const former = revisions.find(({ number }) => number === service.app_upgrade?.former_revision)?.spec ?? last;
   const listPlaces = (each: ServiceSpec): string[] => listUnbackedPlaces(view, each, listNeighbors(view, each));
@@ -92,7 +99,7 @@ function askAboutUnbackedData(view: StoreView, spec: ServiceSpec, specs: readonl
       : `no backup set can come first, since ${obstacle}`
     : `no backup set comes first, since ${explainMissingPolicy(view, spec)}`;
   const text = `${spec.name}: its new image may convert data, but ${lack}. Make your own backup first`;
-  return [createQuestion('UPGRADE_WITHOUT_BACKUP', [spec.name], policy ? text : `${text}. ${EXEMPTION_ADVICE}`)];
+  return [createQuestion('UPGRADE_WITHOUT_BACKUP', [spec.name], `${text}. ${EXEMPTION_ADVICE}`)];
 }
 
 function explainMissingPolicy(view: StoreView, { labels }: ServiceSpec): string {
