@@ -3,7 +3,7 @@
  * current specification, no other task of the service runs unless it is draining, and no update is in progress. The
  * caller checks that the verdict stays stable for a short time.
  */
-import { isUpdateOnlyMonitoring } from '../service/update-state.js';
+import { isRevertedAtGate, isUpdateOnlyMonitoring } from '../service/update-state.js';
 import { compareStates, isTerminal, isDesiredToRun } from '../task/state.js';
 import { isUpToDate, type NodeGetter } from '../task/up-to-date.js';
 import type { Service, Task, TaskState } from '../../proto/types.js';
@@ -45,7 +45,10 @@ export function evaluateConvergence(
   const service = observed.services.get(serviceId);
   if (!service) return { ...empty, phase: observed.synced ? 'removed' : 'waiting' };
   if (service.stopped) return assessStop(observed, service);
-  if (isJob(service.spec) || service.run_skipped) return assessJob(observed, service);
+  if (isJob(service.spec) || service.run_skipped) {
+    if (isRollback || !isRevertedAtGate(service)) return assessJob(observed, service);
+    return { ...empty, phase: 'failed', message: summarizeUpdate(service, []).message };
+  }
   /** A task that is `prepared_ahead` belongs to a slot whose turn in the update has not come yet. */
   const tasks = [...(observed.tasks.get(serviceId)?.values() ?? [])].filter((task) => !task.prepared_ahead);
   const relevantTasks = tasks.filter((task) => isFinished(task) || !isOnDownNode(observed, task));

@@ -8,7 +8,7 @@ import { parseTime } from '../../lib/clock.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { formatShortList } from '../../lib/short-list.js';
 import type { WayBack } from '../../proto/gen/swarm/v1/WayBack.js';
-import type { Service, ServiceRevision, StackRevision, Task } from '../../proto/types.js';
+import type { Service, ServiceRevision, StackRevision, Task, UpdateStatus } from '../../proto/types.js';
 import { describeObstacle } from '../advice/trials.js';
 import { isRevisionHeldAtGate } from '../app-upgrade/state.js';
 import { findUpgradeSet } from '../app-upgrade/sets.js';
@@ -26,7 +26,7 @@ import { formatRehearsalStackName } from '../stack/backup.js';
 import { isMigrationService } from '../service/migration.js';
 import { isOneOffJob } from '../service/mode.js';
 import { shouldHaveNoTasks } from '../service/stopped.js';
-import { isUpdatePaused } from '../service/update-state.js';
+import { isRevertedAtGate, isUpdatePaused } from '../service/update-state.js';
 import { findUpgradeRestore } from './app-upgrades.js';
 import type { HealthContext, HealthFinding } from './problem.js';
 import { findErrorsEnd } from './requests.js';
@@ -97,10 +97,11 @@ export function findRolledBackUpdate({ service }: ServiceHealth, context: Health
   const { spec, update_status: status } = service;
   if (status?.state !== 'rollback_started' && status?.state !== 'rollback_completed') return undefined;
   const isOver = status.state === 'rollback_completed';
-  if (isOver && context.now - parseTime(status.completed_at) > context.times.event) return undefined;
-  const rollback = findLastRollback(service, context);
-  if (!rollback) return undefined;
-  if (!rollback.failed) return findFailedRehearsal(service, rollback.at, context);
+  const isPast = isOver && context.now - parseTime(status.completed_at) > context.times.event;
+  // Docker's client may have returned before the failure, so it is reported until the service's next update.
+  if (isRevertedAtGate(service)) return isPast && wasAutoUpdated(service, context) ? undefined : describeFailedGate(service, status, context);
+  const rollback = isPast ? undefined : findLastRollback(service, context);
+  if (!rollback?.failed) return undefined;
   const title = `the update of ${spec.name} has failed, and ${isOver ? 'was' : 'is being'} rolled back`;
   return {
     title,
@@ -112,28 +113,25 @@ export function findRolledBackUpdate({ service }: ServiceHealth, context: Health
   };
 }
 
-/** No task of the service has failed in that case. The rehearsal has ended between the update and its rollback. */
-function findFailedRehearsal(
-  { id, spec: { name, labels } }: Service,
-  rolledBackAt: string,
-  { view }: HealthContext,
-): HealthFinding | undefined {
-  const updatedAt = view.serviceRevisions.byService(id).at(-2)?.created_at ?? rolledBackAt;
-  const failure = view.stackBackups
+const wasAutoUpdated = ({ id }: Service, { view }: HealthContext): boolean =>
+  view.serviceRevisions.byService(id).at(-2)?.cause === 'auto_updated';
+
+function describeFailedGate({ id, spec: { name, labels } }: Service, status: UpdateStatus, { view }: HealthContext): HealthFinding {
+  const [update, rollback] = view.serviceRevisions.byService(id).slice(-2);
+  const rolledBackAt = rollback?.created_at ?? status.started_at;
+  const failedRehearsal = view.stackBackups
     .get(formatRehearsalStackName(labels[STACK_LABEL] ?? ''))
     ?.history.findLast(
       ({ rehearsal, state, requested_at, ended_at }) =>
-        rehearsal && state === 'failed' && requested_at >= updatedAt && ended_at <= rolledBackAt,
+        rehearsal && state === 'failed' && requested_at >= (update?.created_at ?? '') && ended_at <= rolledBackAt,
     );
-  if (!failure) return undefined;
-  const title = `the update of ${name} has failed its rehearsal`;
+  const title = `the update of ${name} has ${failedRehearsal ? 'failed its rehearsal' : 'not happened'}`;
   return {
     title,
     text: `${title}, so the service keeps its image`,
-    detail: failure.message,
+    detail: failedRehearsal?.message ?? status.message,
     since: parseTime(rolledBackAt),
-    until: parseTime(rolledBackAt),
-    advice: `Use "swarm service inspect --pretty ${name}" to see why`,
+    advice: `Use "swarm service inspect --pretty ${name}" to see why. Then update the service again`,
     resolutionNote: ROLLED_BACK_NOTE,
   };
 }

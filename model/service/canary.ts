@@ -5,6 +5,7 @@
  */
 import type { CanaryStatus, Service, Task, UpdateStatus } from '../../proto/types.js';
 import { isRunningAndReady } from '../task/readiness.js';
+import { isRevertedAtGate } from './update-state.js';
 
 type ServiceWithUpdate = Pick<Service, 'spec' | 'update_status'>;
 
@@ -41,10 +42,11 @@ export const needsManualPromotion = (service: ServiceWithUpdate): boolean =>
 
 /**
  * Returns the update state to show to Docker's clients. They do not know the phase `holding`, and would wait forever
- * for a manual promotion, so they see `paused`.
+ * for a manual promotion. They also take a rollback for a success, though no setting of theirs has caused the one after
+ * a failed gate. So they see `paused` in both cases, and fail with the message.
  */
 export const getDockerUpdateState = (service: ServiceWithUpdate): UpdateStatus['state'] | undefined =>
-  needsManualPromotion(service) ? 'paused' : service.update_status?.state;
+  needsManualPromotion(service) || isRevertedAtGate(service) ? 'paused' : service.update_status?.state;
 
 /**
  * Whether the task can take connections: it is running and ready, it was not taken out of load balancing as unhealthy

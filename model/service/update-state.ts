@@ -16,6 +16,11 @@ export const isUpdatePaused = ({ update_status: status }: ServiceWithUpdate): bo
 export const isRollingBack = ({ update_status: status }: ServiceWithUpdate): boolean =>
   status?.state === 'rollback_started' || status?.state === 'rollback_paused';
 
+/** Whether the service's last update was taken back before it changed a task, since its backup or rehearsal has failed. */
+export const isRevertedAtGate = ({ update_status: status }: ServiceWithUpdate): boolean =>
+  (status?.state === 'rollback_started' || status?.state === 'rollback_completed') &&
+  getUpdateReason(status) === 'gate_failed';
+
 /** Whether the service's update has not begun, because it waits for other services. */
 export const isUpdateDeferred = ({ update_status: status }: ServiceWithUpdate): boolean =>
   status?.state === 'updating' && getUpdateReason(status) === 'awaits_dependencies';

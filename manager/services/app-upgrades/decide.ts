@@ -87,6 +87,9 @@ function isAnotherConverting(view: StoreView, stack: string, upgrade: HeldUpgrad
   return converting.some(({ spec }) => !upgrade.listUpgraded().some(({ name }) => name === spec.name));
 }
 
+const adviseOnSkipping = ({ isManualUpdate }: HeldUpgrade): string =>
+  `With ${isManualUpdate ? '"swarm service update"' : '"swarm stack deploy"'}, --no-backup skips it`;
+
 function concludeGate(
   { view, now }: ReconcileContext,
   record: StackBackup,
@@ -97,7 +100,7 @@ function concludeGate(
   if (failure !== undefined && isRoutineRelease(view, record.id, upgrade) && backup.state !== 'cancelled')
     return upgrade.writeGate({ ...upgrade.gate, phase: 'passed', backup_id: '' });
   // Without a backup there would be no rehearsal either.
-  const advice = upgrade.gate.rehearses ? '' : '. --no-backup skips it';
+  const advice = upgrade.gate.rehearses ? '' : `. ${adviseOnSkipping(upgrade)}`;
   if (failure !== undefined) return upgrade.fail(`the backup before the upgrade ${failure}${advice}`);
   if (awaitsRehearsal(upgrade.gate)) return upgrade.writeGate({ ...upgrade.gate, phase: 'rehearsing' });
   const { id, time, target } = backup.set;

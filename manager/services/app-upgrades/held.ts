@@ -114,11 +114,18 @@ function revertUpdate(
     former.outcome === 'failed'
       ? createUpdateStatus(moment, 'paused', truncate(`update paused since ${why}`))
       : createUpdateStatus(moment, 'rollback_started', truncate(`update rolled back since ${why}`));
+  const completion = {
+    state: 'rollback_completed',
+    completed_at: status.started_at,
+    message: truncate(`update rolled back since ${why}`),
+    undated: false,
+  } as const;
   const complete = (restored: Service): Service => ({
     ...restored,
     // As after an automatic rollback, the version that was taken back is no target of another.
     previous_spec: null,
-    update_status: restored.update_status && { ...status, reason_code: 'gate_failed' },
+    // A job or a migration has no update that would complete the rollback.
+    update_status: { ...status, ...(restored.update_status ? {} : completion), reason_code: 'gate_failed' },
     // The next check takes an untried image again, and skips one that has failed.
     auto_update_status: checks && { ...checks, image: wasTried ? upgrade.image : '', problem: truncate(why) },
   });

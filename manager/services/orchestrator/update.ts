@@ -284,7 +284,7 @@ function completeAfterMonitoring(
     state: isRollback ? 'rollback_completed' : 'completed',
     completed_at: formatRfc3339(plan.now),
     message: `${isRollback ? 'rollback' : 'update'} completed${failureNote}${cause}`,
-    reason_code: 'completed',
+    reason_code: reason === 'gate_failed' && isRollback ? reason : 'completed',
   });
 }
 
