@@ -82,12 +82,19 @@ export function holdsConvertibleData(
     : name === mount.directory.volume;
 }
 
-/** Uploaded project files and anonymous volumes count as a host folder does, since they mostly have settings or code. */
+/**
+ * Uploaded project files and anonymous volumes count as a host folder does, since they mostly have settings or code. An
+ * anonymous volume in which its node has found a store counts at any path.
+ */
 function listDataMounts(view: KeptVolumeView, spec: ServiceSpec): DirectoryMount[] {
   const task = buildFirstSlotTask(spec);
+  const storeTargets = [...view.volumes.byOwner(spec.name)].flatMap(({ anonymous }) =>
+    anonymous?.content === 'store' ? anonymous.target : [],
+  );
   return [...listDirectoryMounts(task), ...listAnonymousMounts(view, spec)].filter(
     ({ isWritable, expanded, target, directory, source }) => {
       if (!isWritable || classifyStorage(expanded).kind === 'memory') return false;
+      if (source === '' && storeTargets.includes(target)) return true;
       return holdsData(
         task,
         target,

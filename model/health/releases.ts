@@ -99,7 +99,8 @@ export function findRolledBackUpdate({ service }: ServiceHealth, context: Health
   const isOver = status.state === 'rollback_completed';
   const isPast = isOver && context.now - parseTime(status.completed_at) > context.times.event;
   // Docker's client may have returned before the failure, so it is reported until the service's next update.
-  if (isRevertedAtGate(service)) return isPast && wasAutoUpdated(service, context) ? undefined : describeFailedGate(service, status, context);
+  if (isRevertedAtGate(service))
+    return isPast && wasAutoUpdated(service, context) ? undefined : describeFailedGate(service, status, context);
   const rollback = isPast ? undefined : findLastRollback(service, context);
   if (!rollback?.failed) return undefined;
   const title = `the update of ${spec.name} has failed, and ${isOver ? 'was' : 'is being'} rolled back`;
@@ -116,7 +117,11 @@ export function findRolledBackUpdate({ service }: ServiceHealth, context: Health
 const wasAutoUpdated = ({ id }: Service, { view }: HealthContext): boolean =>
   view.serviceRevisions.byService(id).at(-2)?.cause === 'auto_updated';
 
-function describeFailedGate({ id, spec: { name, labels } }: Service, status: UpdateStatus, { view }: HealthContext): HealthFinding {
+function describeFailedGate(
+  { id, spec: { name, labels } }: Service,
+  status: UpdateStatus,
+  { view }: HealthContext,
+): HealthFinding {
   const [update, rollback] = view.serviceRevisions.byService(id).slice(-2);
   const rolledBackAt = rollback?.created_at ?? status.started_at;
   const failedRehearsal = view.stackBackups

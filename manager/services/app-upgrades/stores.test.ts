@@ -103,6 +103,26 @@ test("stores: a database's files hold a rollback at any path", async () => {
   await assertHeld(world, settings);
 });
 
+test('stores: an anonymous volume holds a rollback by what its node has found there', async () => {
+  for (const [content, codes] of [
+    ['store', ['EARLIER_IMAGE']],
+    ['files', []],
+  ] as const) {
+    const world = await open([createClient('2')]);
+    const task = world.cluster.task(APP);
+    const written_anonymous_volumes = [{ name: 'a'.repeat(64), target: '/home/app/.app', content }];
+    const object = { ...task, status: { ...task.status, written_anonymous_volumes } };
+    await world.cluster.change({ action: 'update', kind: 'task', object });
+    await world.pass(10);
+    const questions = world.listQuestions([createClient('1')]);
+    assert.deepEqual(
+      questions.map(({ code }) => code),
+      codes,
+      content,
+    );
+  }
+});
+
 test('stores: without one, status advises the rollback, and no restore', async () => {
   const world = await open([createClient('1')]);
   await world.deploy([DATABASE, createClient('2-broken')]);

@@ -10,7 +10,12 @@ import { STACK_LABEL } from '../../../model/labels.js';
 import type { ChangeProposal } from '../../../model/questions/proposal.js';
 import { createQuestion, type Question } from '../../../model/questions/question.js';
 import type { ServiceSpec } from '../../../proto/types.js';
-import { findInheritedImage, findVersionOnData, isRollForward, listProposedUpgrades } from '../../rules/specs/app-upgrades.js';
+import {
+  findInheritedImage,
+  findVersionOnData,
+  isRollForward,
+  listProposedUpgrades,
+} from '../../rules/specs/app-upgrades.js';
 import { findLaterVersion } from '../../rules/specs/later-version.js';
 import { computeUpgradeCoverage } from '../../rules/specs/upgrade-coverage.js';
 import { listNeighbors } from '../../rules/tasks/app-data.js';
@@ -30,7 +35,9 @@ export function findAppUpgradeRisks(proposal: ChangeProposal, moment: StoreMomen
     const startsAutoUpdates = spec.auto_update !== '' && !(before?.auto_update && before.canary);
     return [
       ...(isUpgrade || startsAutoUpdates ? askAboutCanaries(view, spec, specs) : []),
-      ...(isUpgrade && !proposal.skipsBackup && !isPatch(view, spec, specs) ? askAboutUnbackedData(view, spec, specs) : []),
+      ...(isUpgrade && !proposal.skipsBackup && !isPatch(view, spec, specs)
+        ? askAboutUnbackedData(view, spec, specs)
+        : []),
     ];
   });
 }
