@@ -121,6 +121,15 @@ test('stateless site: a rollback that is written or requested brings it back', (
   ]);
 });
 
+test('stateless site: a rollback brings back all its replicas, or keeps those that have served', () => {
+  const keys = { environment: { SITE: 'blog', DEFECT: 'exit' } };
+  const commands = [deploy(100, '--rollback-on-failure ', keys, FAILED)];
+  const judgeReplicas = (second: ContainerRun): string[] =>
+    judgeSite({ commands, runs: [site('h1', 0), second, site('h2', 101, 102, { DEFECT: 'exit' })] });
+  assert.deepEqual(judgeReplicas(site('h2', 0)), []);
+  assert.deepEqual(judgeReplicas(site('h2', 0, 101)), ['failed rollback']);
+});
+
 test('stateless site: no command meets a question about it', () => {
   const judgeQuestion = (service: string, kind: string): string[] => {
     const question = `Error: ${service}: shop_blog may lose something. To go on, run swarm with --accept ${kind}`;

@@ -14,6 +14,7 @@ import {
   isRefused,
   isStatelessSite,
   isUnfinished,
+  listRunning,
   listSiteRuns,
   overlaps,
   RESTART_TIME,
@@ -25,12 +26,13 @@ import type { Violation } from './violation.js';
 interface ServiceKeys {
   readonly image: string;
   readonly environment: Readonly<Record<string, unknown>>;
-  readonly deploy: { readonly update_config?: { readonly failure_action?: string } };
+  readonly deploy: { readonly replicas?: number; readonly update_config?: { readonly failure_action?: string } };
 }
 
 const CHANGED_SERVICE = /^(?:Creating|Updating|Removing) service (\S+)/gm;
 
 export const crashes = ({ env }: ContainerRun): boolean => env['DEFECT']?.startsWith('exit') ?? false;
+export const isSound = ({ env }: ContainerRun): boolean => !('DEFECT' in env);
 
 function readSiteKeys({ stackFile = '{}', args }: CommandRecord, { stack, key }: Site): ServiceKeys | undefined {
   const { services = {} } = JSON.parse(stackFile) as { services?: Record<string, ServiceKeys> };
@@ -137,21 +139,25 @@ function findRollbackRequest(
 /** Unlike `checkRollbacks`, this does not wait for the swarm to say that it rolls back. */
 function checkWantedRollbacks(history: History, site: Site): Violation[] {
   const { commands, faults, recovery } = history;
-  const isSound = (run: ContainerRun | undefined): boolean => run !== undefined && !('DEFECT' in run.env);
-  const isWell = (at: Millis): boolean => isSound(findLatestRun(history, site, at)) && isWellAt(history, site, at);
+  const runs = listSiteRuns(history, site, 'SITE');
+  const countSound = (at: Millis): number =>
+    listRunning(history, at).filter((run) => runs.includes(run) && isSound(run)).length;
   return commands.flatMap((release): Violation[] => {
     const { start, end, args } = release;
     const isRelease = readSiteKeys(release, site) !== undefined || args.includes('--image');
-    if (!isRelease || isRefused(release) || release.outcome === 'unknown' || !isWell(start)) return [];
-    const broken = listSiteRuns(history, site, 'SITE').find(
-      (run) => crashes(run) && start <= run.start && run.start <= end,
-    );
+    if (!isRelease || isRefused(release) || release.outcome === 'unknown') return [];
+    // After an earlier broken release, a rollback may return to that one.
+    const former = findLatestRun(history, site, start);
+    if (!former || !isSound(former) || !isWellAt(history, site, start)) return [];
+    const broken = runs.find((run) => crashes(run) && start <= run.start && run.start <= end);
     const request = broken && findRollbackRequest(history, site, release, broken);
     if (!request) return [];
     const deadline = request.end + ROLLBACK_TIME;
     const hasWaited = (findNextChange(history, request)?.start ?? recovery.end) >= deadline;
     const hasFault = faults.some((fault) => overlaps(fault, { start: start - AFTERMATH, end: deadline }));
-    if (!hasWaited || hasFault || isWell(deadline)) return [];
+    // A rollback keeps the release's number of replicas.
+    const replicas = Math.min(countSound(start), readSiteKeys(release, site)?.deploy.replicas ?? Infinity);
+    if (!hasWaited || hasFault || (isWellAt(history, site, deadline) && countSound(deadline) >= replicas)) return [];
     const output = getOutput(request);
     const message = `${site.name} has no data, but stays broken after "swarm ${formatCommand(request)}":\n${output}`;
     return [{ rule: 'failed rollback', site, at: deadline, output, message }];

@@ -4,7 +4,7 @@ import type { Dice } from '../../sim/dice.js';
 import type { ContainerRun } from '../backend.js';
 import { findData, getLife, isStateless, RESTART_TIME } from '../check/facts.js';
 import { ROLLBACK_TIME } from '../check/recovery.js';
-import { crashes } from '../check/stateless.js';
+import { crashes, isSound } from '../check/stateless.js';
 import { MAIN_STACK } from '../project/stack-file.js';
 import { formatService, hasBrokenRelease } from './expectations.js';
 import type { Operator } from './operator.js';
@@ -36,11 +36,11 @@ export async function rollBackCrashes(operator: Operator, dice: Dice, since: Mil
   const site = operator.project.services.find(({ stateless }) => stateless);
   if (!site) return;
   const name = formatService(site);
-  const isBroken = async (): Promise<boolean> => {
-    const run = (await backend.listRuns()).findLast(({ service }) => service === name);
-    return run !== undefined && run.start >= since && crashes(run);
-  };
-  if (!(await isBroken())) return;
+  const listRuns = async (): Promise<ContainerRun[]> =>
+    (await backend.listRuns()).filter(({ service }) => service === name);
+  const isBack = async (): Promise<boolean> =>
+    (await listRuns()).filter((run) => run.end === undefined && isSound(run)).length >= site.replicas;
+  if (!(await listRuns()).some((run) => run.start >= since && crashes(run))) return;
   const isAutomatic =
     site.update?.['failure_action'] === 'rollback' ||
     commands.some(({ start, args }) => start >= since && args.includes('--rollback-on-failure'));
@@ -48,6 +48,6 @@ export async function rollBackCrashes(operator: Operator, dice: Dice, since: Mil
   operator.isFileDeployed = false;
   if (!isAutomatic) await operator.run(dice.pick([`service rollback ${name}`, `stack rollback ${MAIN_STACK}`]));
   const deadline = backend.clock.now() + ROLLBACK_TIME;
-  while (backend.clock.now() < deadline && (await isBroken())) await sleep(backend.clock, SECOND);
+  while (backend.clock.now() < deadline && !(await isBack())) await sleep(backend.clock, SECOND);
   await operator.waitUntilSteady(deadline - backend.clock.now());
 }
