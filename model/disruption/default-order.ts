@@ -39,7 +39,7 @@ export function canOverlap(spec: ServiceSpec): boolean {
   const isStateful = mounts.some(
     (mount) => hasState('default_order', mount) && mayExcludeSuccessor(container, mount) && !isUnwritten(mount.source),
   );
-  return devices.length === 0 && !isStateful && !findExclusiveResource(spec, { isUnwritten });
+  return devices.length === 0 && !isStateful && !findExclusiveResource(spec, { allowsOverlap: isUnwritten });
 }
 
 /** Brokers, caches and data stores, which keep their state in memory or in a volume that their image declares. */

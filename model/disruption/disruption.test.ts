@@ -7,7 +7,7 @@ import { adviseOnOverlap } from '../convergence/paused.js';
 
 function assess(action: DisruptiveAction, input: ServiceSpecInput, facts: Partial<DisruptionContext> = {}): string {
   const { kind, reason } = assessDisruption(makeServiceSpec({ name: 'web', ...input }), action, {
-    isUnwritten: (source) => source === 'conf',
+    allowsOverlap: (source) => source === 'conf',
     servingTasks: 1,
     affectedTasks: 1,
     ...facts,

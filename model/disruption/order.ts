@@ -40,10 +40,10 @@ export interface TaskOrderContext {
   /** Set if the two tasks cannot run at once, regardless of the configured order. */
   exclusion?: DisruptionReason | undefined;
   /**
-   * Whether a volume contains only the files that a deploy has copied into it from the user's project folder, and no
-   * task has modified them.
+   * Whether the two tasks may both have a volume: it contains only unmodified files that a deploy has copied from the
+   * user's project folder, or each of them gets the copy of its own node.
    */
-  isUnwritten: (source: string) => boolean;
+  allowsOverlap: (source: string) => boolean;
 }
 
 export interface TaskOrder {
@@ -77,13 +77,15 @@ export const mayExcludeSuccessor = (container: ContainerSpec, { type, source, ta
  */
 export function findExclusiveResource(
   spec: ServiceSpec,
-  { isUnwritten }: TaskOrderContext,
+  { allowsOverlap }: TaskOrderContext,
 ): DisruptionReason | undefined {
   const { network_owner: owner, container_spec: container } = spec.task_template;
   if (owner !== '') return { code: 'pod', subject: owner };
   const mount = container.mounts.find(
     (candidate) =>
-      hasState('move_order', candidate) && mayExcludeSuccessor(container, candidate) && !isUnwritten(candidate.source),
+      hasState('move_order', candidate) &&
+      mayExcludeSuccessor(container, candidate) &&
+      !allowsOverlap(candidate.source),
   );
   if (mount) return { code: mount.type === 'bind' ? 'folder' : 'volume', subject: mount.source || mount.target };
   const port = spec.endpoint_spec?.ports.find(({ publish_mode }) => publish_mode === 'host');

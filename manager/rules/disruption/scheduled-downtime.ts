@@ -23,7 +23,7 @@ export function predictScheduledDowntime(view: StoreView, service: Service, befo
 
 /**
  * Forecasts the downtime that results if the service has a backup that stops its tasks. `exclusion` is the reason why
- * no other task can serve meanwhile. `isUnwritten` would exempt a volume that no task has written to; here none is
+ * no other task can serve meanwhile. `allowsOverlap` would exempt a volume that no task has written to; here none is
  * exempt.
  */
 function predictForSpec(view: StoreView, service: Service): ServiceDowntime | undefined {
@@ -40,7 +40,7 @@ function predictForSpec(view: StoreView, service: Service): ServiceDowntime | un
   const groupServices = listGroupServices(view, service);
   const stoppedTogether = backup.isOfSet ? groupServices.filter((each) => findBackup(each)?.isOfSet) : [];
   return forecastDowntime(service.spec, 'backup', {
-    isUnwritten: () => false,
+    allowsOverlap: () => false,
     exclusion: { code: 'backup', subject: backup.volume },
     servingTasks: tasks,
     affectedTasks,

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { runToCompletion } from '../../../lib/slices.js';
+import { assertEvery } from '../../../lib/testing/every.js';
 import { LAST_RELEASE } from '../../../lib/version.js';
 import { CACHE_LABEL } from '../../../model/labels.js';
 import { listDoubtKinds } from '../../../model/volume/doubts.js';
@@ -12,6 +13,7 @@ import { report } from '../../testing/database-servers.js';
 import { specOf, VolumeCluster, type SpecOverrides } from '../../testing/volume-cluster.js';
 import { listSplitRisks } from '../datasets/split.js';
 import { checkServerReplicas } from '../validate/server-replicas.js';
+import { movesStartFirst } from '../volumes/task-order.js';
 import { buildServiceCreation, buildServiceUpdate } from './service-writes.js';
 
 const DOCKER = true;
@@ -66,6 +68,13 @@ for (const [what, file, isDocker] of FREE) {
     await c.settle(60_000);
     assert.equal(listNodes(c), 'h3 h3 h3');
     assert.deepEqual(listDoubts(c), []);
+  });
+
+  test(`copies: a replica with ${what} moves start-first, since its successor gets another copy`, async () => {
+    const c = await VolumeCluster.start();
+    await request(c, 'web', file(3), isDocker);
+    const service = c.view.services.byName('web')!;
+    assertEvery([...c.view.tasks.byService(service.id)], (task) => movesStartFirst(task, service, c.view));
   });
 
   test(`copies: replicas with ${what} scale through one and none without a question or a doubt`, async () => {

@@ -15,7 +15,7 @@ import { hasHealthOrReadyCheck } from '../../../model/service/monitor.js';
 import { isRollingBack } from '../../../model/service/update-state.js';
 import { isRunningButNotReady } from '../../../model/task/readiness.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
-import { isUnwrittenProjectVolume } from '../../../model/volume/binding.js';
+import { isUnwrittenProjectVolume, mayRunSeveralReplicas } from '../../../model/volume/binding.js';
 import type { Service, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { isInPod } from '../tasks/pods.js';
@@ -24,8 +24,7 @@ import { findWriteConflict } from './slot-volumes.js';
 
 /**
  * Returns the input of `decideTaskOrder`. `old` is the task that is replaced, and `service` has the specification of
- * its replacement. `exclusion` is a reason why the two tasks cannot run at once. `isUnwritten` says whether a volume
- * still has only the files that a deploy has uploaded.
+ * its replacement. `exclusion` is a reason why the two tasks cannot run at once.
  */
 export function gatherOrderInput(
   old: Task,
@@ -34,9 +33,10 @@ export function gatherOrderInput(
   action: ReplacingAction,
 ): TaskOrderContext {
   const isUnready = action === 'move' && isRunningButNotReady(old);
+  const copied = action === 'move' && mayRunSeveralReplicas(service.spec) ? service.separate_volumes : [];
   return {
     exclusion: findStopFirstReason(old, service, view) ?? (isUnready ? { code: 'not_ready' } : undefined),
-    isUnwritten: (source) => isUnwrittenProjectVolume(old, service.spec, source, view),
+    allowsOverlap: (source) => copied.includes(source) || isUnwrittenProjectVolume(old, service.spec, source, view),
   };
 }
 
