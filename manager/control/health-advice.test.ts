@@ -218,3 +218,25 @@ test('advice: status names the bind mount whose file system hangs, without waiti
   assert.equal(trouble?.problems[0]?.text, `app runs 0 of 1 task: ${err}`);
   assert.match(trouble.advice, /^Bring that file system back/);
 });
+
+test('advice: a crash is blamed on a service at 0 replicas only if that had tasks which others may need', async () => {
+  const scaled = (name: string, image: string, replicas: number) => shop(name, image, { mode: { replicated: { replicas } } });
+  for (const [image, replicas, isBlamed] of [
+    ['app:1', [0, 0], false],
+    ['tool:1', [0, 0], false],
+    ['app:1', [1, 0], false],
+    ['db:1', [1, 0], true],
+  ] as const) {
+    const world = await AlertWorld.start();
+    await world.deploy([shop('web', 'app:1'), scaled('other', image, replicas[0])]);
+    await world.pass(MINUTE);
+    const other = scaled('other', image, replicas[1]);
+    await world.deploy([shop('web', 'app:1'), { ...other, labels: { ...other.labels, release: '2' } }]);
+    world.fails = () => true;
+    await world.report(world.wanted(world.named('web').id)[0]!, 'failed');
+    await world.pass(MINUTE);
+    const told = JSON.stringify((await getHealth(world)).troubles);
+    assert.match(told, /web/);
+    assert.deepEqual([/other is scaled to 0/.test(told), /scale other=1/.test(told)], [isBlamed, isBlamed], told);
+  }
+});

@@ -10,10 +10,12 @@
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { mapInSteps, type PausableWork } from '../../lib/slices.js';
 import type { Service } from '../../proto/types.js';
+import { getServiceImage } from '../app-upgrade/definition.js';
+import { usesService } from '../disruption/dependents.js';
 import { STACK_LABEL } from '../labels.js';
 import { FAULT_CODES } from '../node/faults.js';
 import { isRevisionInProgress } from '../revision/stack-history.js';
-import { shouldHaveNoTasks } from '../service/stopped.js';
+import { wasTakenDown } from '../service/stopped.js';
 import { listNodeIndependentVolumeNames } from '../volume/names.js';
 import { isLockedOutByClock } from './clocks.js';
 import { findExternalCause, toExternalCauseKey, isServiceStranded, type ExternalCause } from './external-cause.js';
@@ -100,7 +102,7 @@ class CauseTracer {
       const shortage = this.#findTaskShortage(state.service.id);
       return shortage && isServiceStranded(state, context) ? [shortage] : [];
     });
-    this.#stoppedServices = states.map(({ service }) => service).filter(shouldHaveNoTasks);
+    this.#stoppedServices = states.map(({ service }) => service).filter(wasTakenDown);
   }
 
   trace(problem: HealthProblem): TracedProblem {
@@ -120,10 +122,17 @@ class CauseTracer {
     const own = findExternalCause(state, this.#context);
     // An unschedulable task does not explain why other tasks fail.
     if (own && (rule.topic === 'tasks' || own.kind === 'cannot_start')) return own;
-    const service = this.#stoppedServices.find((other) =>
-      this.#failedSoonAfter(problem, other, parseTime(other.updated_at)),
+    const service = this.#stoppedServices.find(
+      (other) => this.#failedSoonAfter(problem, other, parseTime(other.updated_at)) && this.#mayNeed(state.service, other),
     );
     return service && { kind: 'stopped', service };
+  }
+
+  /** Another service of the same image is mostly a worker, or a job such as a migration that users run by scaling it. */
+  #mayNeed({ spec }: Service, { spec: other }: Service): boolean {
+    return (
+      getServiceImage(spec) !== getServiceImage(other) || usesService(spec, other, this.#context.view.services)
+    );
   }
 
   /** Tasks may crash, or fail their checks, while a service that they need is stopped. */

@@ -20,6 +20,13 @@ export const shouldHaveNoTasks = (service: Stoppable): boolean =>
   service.stopped || getDesiredReplicas(service) === 0 || (service.run_skipped === true && !isJob(service.spec));
 
 /**
+ * Whether a user has taken away tasks that others may need: the service is stopped, or its last change has scaled it to
+ * 0. That excludes a service that is only kept at 0 replicas, to be run by hand, and any job.
+ */
+export const wasTakenDown = ({ spec, previous_spec: previous, stopped }: Service): boolean =>
+  !isJob(spec) && (stopped || (spec.mode.replicated?.replicas === 0 && (previous?.mode.replicated?.replicas ?? 0) > 0));
+
+/**
  * Whether a new service is created as stopped, because all other services of its stack are stopped. Otherwise a deploy
  * would run it (a new migration, for example) without the services that it needs.
  */
