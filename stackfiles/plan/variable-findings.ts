@@ -41,11 +41,22 @@ function listAffectedServices({ stack, operations }: DeployPlan, keys: readonly 
 
 const listNames = (services: readonly ServiceWrite[]): string[] => [...new Set(services.map(({ name }) => name))];
 
+/** Whether a running service loses one of the sources that it mounts, or gets it at another path. */
+function replacesMount({ current, spec }: ServiceWrite): boolean {
+  const { mounts } = spec.task_template.container_spec;
+  return (current?.spec.task_template.container_spec.mounts ?? []).some(
+    (before) => !mounts.some(({ source, target }) => source === before.source && target === before.target),
+  );
+}
+
 /** Returns each variable that has become empty, even if the plan changes no setting that has it. */
 export function findUnsetVariables(plan: DeployPlan, mentions: readonly VariableMention[]): VariableFinding[] {
   const unset = mentions.filter(({ unsetUse }) => unsetUse !== undefined);
   return [...Map.groupBy(unset, ({ name }) => name)].map(([name, places]) => {
-    const affected = places.map((place) => ({ ...place, services: listAffectedServices(plan, place.keys) }));
+    const affected = places.map((place) => ({
+      ...place,
+      services: listAffectedServices(plan, place.keys).filter((service) => !place.namesVolume || replacesMount(service)),
+    }));
     const risky = affected.filter(({ unsetUse, services }) => unsetUse !== 'other' && services.length > 0);
     const services = (risky.length > 0 ? risky : affected).flatMap((place) => place.services);
     return {

@@ -38,6 +38,8 @@ export interface VariableMention {
   unsetUse?: VariableFinding['use'];
   /** The variable has a line in an env file, which names an unset one. That name may be a part of a password. */
   isIncomplete?: boolean;
+  /** It is part of a mount's source, which names a volume of the file even without it. */
+  namesVolume?: boolean;
 }
 
 export interface VariableUses {
@@ -95,6 +97,7 @@ export function collectVariableUses(tree: StackNode | undefined, context: UsesCo
     buildArgVariables: new Set(),
     settingVariables: new Set(),
   };
+  const unusedMail = listUnusedMailSettings(tree);
   for (const [keys, { value, template: explicitTemplate, origin, path }] of tree ? walkScalars(tree, []) : []) {
     /** `services.NAME.environment.KEY` without a value takes the value of the variable KEY. */
     const isInherited = value === null && keys.length === 4 && keys[2] === 'environment';
@@ -111,10 +114,11 @@ export function collectVariableUses(tree: StackNode | undefined, context: UsesCo
     for (const source of absent) uses.gaps.push({ kind: unset.includes(source) ? 'unset' : 'default', source, keys });
     for (const name of isExtension ? [] : new Set(listSettableVariables(template))) {
       // A key without a value asks for the variable only if there is one.
-      const isUnset = unset.includes(name) && !isInherited;
+      const isUnset = unset.includes(name) && !isInherited && !unusedMail.has(keys.join());
       const isIncomplete = origin.diagnostics.get(name)?.unreadable === false;
       const unsetUse = isUnset || isIncomplete ? classifyUse(name, template, keys, path) : undefined;
-      uses.mentions.push({ name, keys, ...(unsetUse && { unsetUse, isIncomplete }) });
+      const namesVolume = unsetUse === 'mount_source' && keys[0] === 'services' && isDeclaredVolume(tree, String(value));
+      uses.mentions.push({ name, keys, ...(unsetUse && { unsetUse, isIncomplete }), ...(namesVolume && { namesVolume }) });
     }
   }
   const services = findChild(tree, 'services');
@@ -133,6 +137,32 @@ export function collectVariableUses(tree: StackNode | undefined, context: UsesCo
     if (recipe) uses.recipes.set(name, recipe);
   }
   return uses;
+}
+
+/** `mount` is a mount in the short syntax, or only its source. */
+const isDeclaredVolume = (tree: StackNode | undefined, mount: string): boolean =>
+  findChild(findChild(tree, 'volumes'), mount.split(':', 1).join()) !== undefined;
+
+/** The keys of `environment` by which an app reaches a mail server. Those of a mail server's own accounts differ. */
+const MAIL_KEY = /^(?!.*(DB|DATABASE|SQL|ADMIN|ROOT)_).*(?<![a-z])(SMTP|E?MAIL|MAILER)_/i;
+const ADDRESS_KEY = /(HOST|HOSTNAME|SERVER|ADDR|DOMAIN|URL|DSN|(SMTP|SERVER)_ADDRESS)$/i;
+
+/**
+ * Returns the joined keys of each service's mail settings, if they name no server and several variables, none of which is
+ * set. That is how many apps are told to send no mail, so no password is missing.
+ */
+function listUnusedMailSettings(tree: StackNode | undefined): Set<string> {
+  const settings = [...(tree ? walkScalars(tree, []) : [])]
+    .filter(([keys]) => keys[0] === 'services' && keys[2] === 'environment' && MAIL_KEY.test(keys[3] ?? ''))
+    .map(([keys, { value, template = '', origin }]) => {
+      const variables = listSettableVariables(template);
+      const isSet = variables.some((name) => getVariable(origin.env, name) !== undefined);
+      return { keys, variables, isConfigured: isSet || (ADDRESS_KEY.test(keys[3] ?? '') && Boolean(value)) };
+    });
+  const unused = [...Map.groupBy(settings, ({ keys }) => keys[1]).values()].filter(
+    (group) => new Set(group.flatMap(({ variables }) => variables)).size > 1 && !group.some(({ isConfigured }) => isConfigured),
+  );
+  return new Set(unused.flat().map(({ keys }) => keys.join()));
 }
 
 /** Stands for a variable's value, to show where in a setting it ends up. */

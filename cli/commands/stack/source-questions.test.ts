@@ -103,6 +103,32 @@ test('optional and harmless variables meet no question', async (t) => {
   assert.doesNotMatch(await deploy(files, 0, '', { LOG: 'debug' }), /was deployed with/);
 });
 
+test('an unset prefix of a volume is no question, unless the service runs with another volume', async (t) => {
+  const { deploy, commit } = await startShop(t);
+  const prefixed = (keys = '') => web(`volumes: ["\${PREFIX}db:/srv"], ${keys}`, 'volumes: {db: {}, new_db: {}}');
+  await commit(prefixed());
+  await deploy(web('volumes: [{type: volume, source: "${OTHER}db", target: /srv}, "/srv:/host"]', 'volumes: {db: {}}'));
+  await deploy(web('volumes: ["new_db:/srv"]', 'volumes: {new_db: {}}'), 0, '--accept empty-data');
+  assert.match(await deploy(prefixed(), 1), /PREFIX is not set/);
+  await deploy(prefixed(), 0, '--accept older-data', { PREFIX: '' });
+});
+
+test('a mail server whose variables are all unset is no question, unlike one that only lacks its password', async (t) => {
+  const { deploy, commit } = await startShop(t);
+  const mail = (host: string, more = '') =>
+    web(`environment: {SMTP_HOST: "${host}", SMTP_PORT: "\${PORT:-587}", SMTP_USER: "\${U}", SMTP_PASSWORD: "\${P}"${more}}`);
+  for (const [files, shell] of [
+    [mail('${H}'), { H: 'mail.example.com' }],
+    [mail('${H}'), { U: 'shop' }],
+    [mail('mail.example.com'), {}],
+    [mail('${H}', ', DB_PASSWORD: "${P}"'), {}],
+    [mail('${H}', ', MAIL_DB_PASSWORD: "${P}"'), {}],
+  ] as const)
+    assert.match(await deploy(files, 1, '', shell), /P is not set, so shop_web would get an empty or incomplete password/);
+  await commit(mail('${H}'));
+  await deploy(mail('${H}', ', MAIL_TOKEN: "${T}"'));
+});
+
 test('a commit asks about each unset variable, once', async (t) => {
   const { commit } = await startShop(t);
   const files = (suffix: string) => web(`environment: {A: "\${TITLE}${suffix}", B: "\${OPTIONAL:-}"}`);
