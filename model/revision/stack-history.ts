@@ -113,16 +113,27 @@ export const findRemovalAfter = (history: StackHistory, number: number): StackRe
 
 /**
  * Returns the default target of a rollback. If the last revision has succeeded, that is the last good revision with
- * different services. Otherwise it is the last good revision, or else the previous one.
+ * different services that nobody has rolled back. Otherwise it is the last good revision, or else the previous one.
  */
 export function findRollbackTarget(all: StackHistory): StackRevision | undefined {
   const history = listRevisionsSinceRemoval(all);
   const [current, earlier] = [history.at(-1), history.slice(0, -1)];
   if (current?.state !== 'succeeded') return findLastGoodStackRevision(earlier) ?? earlier.at(-1);
   // Skip revisions without services, so that nobody removes the whole stack by accident.
-  return findLastGoodStackRevision(
-    earlier.filter(({ services }) => services.length > 0 && !isSameStack(services, current.services)),
-  );
+  const others = earlier.filter(({ services }) => services.length > 0 && !isSameStack(services, current.services));
+  return findLastGoodStackRevision(others.filter((revision) => !findUndoingRollback(revision, history)));
+}
+
+/**
+ * If the last revision is a rollback, returns its target. A further rollback without a number is taken for a repetition,
+ * as by a retried job, and goes there too: any other target would be the release that was given up, or one that nobody
+ * has asked for.
+ */
+export function findRepeatedRollbackTarget(history: StackHistory): StackRevision | undefined {
+  const last = history.at(-1);
+  if (last?.cause !== 'rolled_back' || last.restores === 0) return undefined;
+  // The target may have left the history since.
+  return history.find(({ number }) => number === last.restores) ?? last;
 }
 
 /**

@@ -4,12 +4,14 @@
  * revision that it returns to (0: a stack without services). A "fault" is a problem after all tasks have started, such
  * as crashes or HTTP errors. "Release" in messages means the deployed revision.
  */
-import { parseTime } from '../../../lib/clock.js';
+import { millisToNanos, parseTime } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
+import { formatDuration } from '../../../lib/units.js';
 import { isRevisionHeldAtGate } from '../../../model/app-upgrade/state.js';
 import { findStackRollback, appendRollbackAdvice } from '../../../model/health/rollback-advice.js';
 import { listKeptPolicyWarnings } from '../../../model/revision/kept-policies.js';
+import { findLateRollbackTarget, getRollbackWindows } from '../../../model/revision/rollback-within.js';
 import { isRevisionInEffect, isRevisionInProgress } from '../../../model/revision/stack-history.js';
 import type { ServiceSpec, StackRevision } from '../../../proto/types.js';
 import { DeployLogs } from '../../../client/deploy-logs.js';
@@ -116,12 +118,25 @@ export async function waitForRevision(
     return printError(`${revisionLabel} has failed${isExplained ? '' : `: ${revision.message}`}`);
   }
   if (!flags.quiet || revision.request_id === '') io.err(`${formatSuccess(revision)}\n`);
-  if (!flags.quiet && revision.watched_services.length > 0)
-    io.err(
-      `The leader still watches ${revision.watched_services.join(', ')}. If a task fails, "swarm status" will say so\n`,
-    );
+  const watchNote = flags.quiet ? undefined : await describeWatch(app, revision);
+  if (watchNote) io.err(`${watchNote}\n`);
   await warnAboutFault(app, revision);
   return exitCodes.done;
+}
+
+/** Says what the leader may still do about a revision that has succeeded. */
+async function describeWatch(app: App, revision: StackRevision): Promise<string | undefined> {
+  const { stack, number, state, watched_services: watched, upgrade_gate: gate } = revision;
+  if (watched.length > 0)
+    return `The leader still watches ${watched.join(', ')}. If a task fails, "swarm status" will say so`;
+  const { crashes, errors } = getRollbackWindows(revision);
+  if (crashes === 0 || state !== 'succeeded') return undefined;
+  const { revisions } = await fetchStackHistory(createClusterContext(app), stack);
+  const target = findLateRollbackTarget(revisions.filter((each) => each.number <= number));
+  if (!target) return 'No automatic rollback can follow, since there is no good release to return to';
+  const faults = errors > 0 ? 'keeps crashing or answers with errors' : 'keeps crashing';
+  const exception = gate ? ', unless the new image may have converted data' : '';
+  return `If this release ${faults} within ${formatDuration(millisToNanos(crashes))}, the leader returns to revision ${target.number}${exception}. "swarm status" will say so`;
 }
 
 /** `settled_at` is set once all tasks run, and the leader only watches how the stack's HTTP routes respond. */

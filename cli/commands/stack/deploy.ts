@@ -37,10 +37,10 @@ export const addCommand: AddCommand = (command, app) => {
   command.addOption(
     new Option('--rehearse', 'First try the deploy on an isolated copy of the stack and its data').conflicts('backup'),
   );
-  command.option('--rollback-on-failure', 'If the deploy fails, roll back the whole stack to its last good revision');
+  command.option('--rollback-on-failure', 'If the deploy fails, or its tasks keep crashing soon after, roll back the whole stack');
   command.option(
     '--rollback-within <duration>',
-    'The same, also for a failure in this time after the deploy, such as 10m',
+    'The same, for crashes and error responses in this time after the deploy, such as 30m',
     (text) => validateRollbackWithin(parseDuration('--rollback-within', text)),
   );
   command.option('-m, --message <text>', 'Name of the release (default: the git commit of the stack file)');
@@ -55,7 +55,8 @@ Waits until every task runs what the file says. With --detach, the command does 
 Deploying the same files again changes nothing, unless an image tag has a new digest.
 The managers finish a deploy even if this command is killed. With --rollback-on-failure, they
 also undo it: when a service fails, when its routes answer clearly worse than before, after
---timeout, or else after 10 minutes without progress.
+--timeout, or else after 10 minutes without progress. They also undo a release that keeps
+crashing in the 10 minutes after its deploy. The command does not wait for these.
 
 Before a pulled image replaces one that writes data, the stack is backed up.
 If that fails, no service is changed. With --rehearse, the same holds unless the new version
@@ -78,7 +79,7 @@ Examples:
   swarm stack deploy --set-env TAG=1.4.2 shop
   swarm stack deploy -c shop.yml -c shop.prod.yml --prune shop
   swarm stack deploy -c shop.yml --rollback-on-failure --timeout 5m shop
-  swarm stack deploy -c shop.yml --rollback-within 10m -m "New basket" shop
+  swarm stack deploy -c shop.yml --rollback-within 30m -m "New basket" shop
   swarm stack deploy --dry-run -c shop.yml shop`,
   );
   command.action(

@@ -21,7 +21,7 @@ import { isRevisionInProgress } from '../../../model/revision/stack-history.js';
 import { isUpdateOnlyMonitoring } from '../../../model/service/update-state.js';
 import type { RouteResponseStats } from '../../../model/usage/requests.js';
 import { SAMPLE_INTERVAL } from '../../../model/usage/use.js';
-import type { Service, StackRevision } from '../../../proto/types.js';
+import type { Service, StackRevision, Task } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
 import type { StoreEventHandlers } from '../../store/watches.js';
@@ -30,10 +30,13 @@ import { decideDeploy, type DeployDecision } from './decide.js';
 import { hasExternalCause, isMissingService, type ExternalCauses } from './faults.js';
 import { DeployObserver, type DeployObservation } from './observer.js';
 import type { QueryProxies, LatestRequestCounts } from './proxies.js';
+import { getWatchEnd } from './revision.js';
 import { listStackServices } from './stack.js';
 
 /** Events are debounced, since they come in bursts and each check goes through all tasks of the stack. */
 const DEBOUNCE_MS = 200;
+/** For each stack. That is enough for two crashes in each slot of a large service. */
+const REMOVED_FAILURES_MAX = 500;
 
 /** The end of a service's update is often the last event of a deploy, so it is not debounced. */
 const hasFinishedUpdate = (service: Service): boolean =>
@@ -61,6 +64,8 @@ export class Deployer extends KeyedLoop<DeployerOptions> {
    * it applies.
    */
   readonly #externalCauses = new Map<string, ExternalCauses>();
+  /** By stack: the failed tasks that were deleted while its release is watched. A short task history keeps no crash. */
+  readonly #removedFailures = new Map<string, Task[]>();
   /**
    * The stacks whose services still have the HTTP routes from before a deploy (`former_routes`), until the new tasks
    * work. That may happen even after the deploy has failed.
@@ -77,7 +82,9 @@ export class Deployer extends KeyedLoop<DeployerOptions> {
     if (observation.againMs !== undefined) this.enqueueAfter(stack, observation.againMs);
     const observer = this.#observers.get(stack);
     const latestCounts = observer && this.#latestCounts.get(observer);
-    const evidence = { requestStats, latest: latestCounts, ...this.#trackExternalCauses(stack) };
+    if (!this.#isWatched(stack)) this.#removedFailures.delete(stack);
+    const removedFailures = this.#removedFailures.get(stack);
+    const evidence = { requestStats, latest: latestCounts, removedFailures, ...this.#trackExternalCauses(stack) };
     let decision: DeployDecision = { changes: [] };
     await store.update((view) => {
       // If the cluster store has changed since the observation, as after a rejected write, decide nothing.
@@ -138,6 +145,18 @@ export class Deployer extends KeyedLoop<DeployerOptions> {
     return causes;
   }
 
+  #isWatched(stack: string): boolean {
+    const last = this.options.store.view.stackRevisions.byStack(stack).at(-1);
+    return last !== undefined && this.options.clock.now() < getWatchEnd(last);
+  }
+
+  #noteRemoved(task: Task): void {
+    const stack = task.service_labels[STACK_LABEL] ?? '';
+    this.#observers.get(stack)?.noteRemoved(task);
+    if (task.status.state === 'failed' && this.#isWatched(stack))
+      this.#removedFailures.set(stack, [...(this.#removedFailures.get(stack) ?? []), task].slice(-REMOVED_FAILURES_MAX));
+  }
+
   #observe(stack: string): DeployObservation {
     const { store, clock } = this.options;
     const last = store.view.stackRevisions.byStack(stack).at(-1);
@@ -167,7 +186,7 @@ export class Deployer extends KeyedLoop<DeployerOptions> {
     removed_object: ({ object }) => this.enqueue(object.stack),
     node: () => this.#observers.forEach((_, stack) => this.enqueueAfter(stack, DEBOUNCE_MS)),
     task: ({ action, object }) => {
-      if (action === 'remove') this.#observers.get(object.service_labels[STACK_LABEL] ?? '')?.noteRemoved(object);
+      if (action === 'remove') this.#noteRemoved(object);
       this.#enqueueStack(object.service_labels, false);
     },
     service: ({ action, object }) =>

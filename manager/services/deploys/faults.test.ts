@@ -170,7 +170,7 @@ test('a deploy waits for no answers without visitors, and for no more than the l
 
 test('a version that crashes after its deploy is faulty, and the next failure returns to the one before it', async () => {
   const world = await DeployWorld.start();
-  for (const tag of ['1', 'late']) await world.deploy(release('1', tag), ATOMIC);
+  for (const tag of ['1', 'late']) await world.deploy(release('1', tag));
   assert.deepEqual(states(world), ['succeeded', 'succeeded']);
   await world.pass(2 * MINUTE);
   assert.equal(world.revisions[1]?.fault?.text, 'the tasks of service worker fail: a task has failed');

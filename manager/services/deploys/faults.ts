@@ -1,20 +1,17 @@
 /**
  * Decides whether a release (a deploy of a stack, stored as a revision) is faulty although all its tasks have started:
- * either its tasks crash, or its HTTP routes return more errors than before the deploy.
+ * either its tasks crash (crashes.ts), or its HTTP routes return more errors than before the deploy.
  *
  * The nodes report the routes' request and error counts in periodic samples. The counts from before the
  * deploy are the baseline. A revision's `settled_at` is the time at which all its tasks were running. Pure, apart from
  * reading those samples.
  */
 import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
-import { getSlotKey } from '../../../model/convergence/observed.js';
 import { isServiceStranded } from '../../../model/health/external-cause.js';
 import { isDuringStop, listRelatedStops } from '../../../model/health/planned-stops.js';
 import { NO_SAMPLES, type HealthContext, type PlannedStop } from '../../../model/health/problem.js';
-import { hasFailed, assessServiceHealth } from '../../../model/health/slots.js';
-import { describeTaskFailure } from '../../../model/health/tasks.js';
+import { assessServiceHealth } from '../../../model/health/slots.js';
 import { computeAlertTimes } from '../../../model/health/times.js';
-import { getTaskReason } from '../../../model/reasons.js';
 import {
   computeBaseline,
   evaluateReleaseResponses,
@@ -22,12 +19,10 @@ import {
   shouldWaitForMoreResponses,
   type ReleaseResponseVerdict,
 } from '../../../model/revision/response-analysis.js';
-import { findLastTaskChange } from '../../../model/revision/service-history.js';
 import { findLastGoodStackRevision } from '../../../model/revision/stack-history.js';
 import { isJob } from '../../../model/service/mode.js';
 import { FAILURE_FREE_MS, TRIAL_PERIOD_MS } from '../../../model/service/monitor.js';
-import { shouldHaveNoTasks } from '../../../model/service/stopped.js';
-import { hasCurrentContainerSpec } from '../../../model/task/up-to-date.js';
+import { shouldHaveNoTasks, wasTakenDown } from '../../../model/service/stopped.js';
 import {
   combineVersions,
   NO_REQUESTS,
@@ -47,6 +42,8 @@ export interface ReleaseEvidence extends StoreMoment, ExternalCauses {
    * `listServicesToQuery`.
    */
   latest?: LatestRequestCounts | undefined;
+  /** Failed tasks of the stack that this leader has seen deleted. */
+  removedFailures?: readonly Task[] | undefined;
 }
 
 /** When errors of a stack last had a cause other than its release. */
@@ -64,8 +61,6 @@ export type ReleaseFault = NonNullable<StackRevision['fault']>;
  * since no command waits for the result, and errors are more likely to have other causes.
  */
 const ERROR_PERIODS_MIN = { inDeploy: 2, later: 6 };
-/** A task's failure is not transient if the task has no successor after this time. */
-const RESTART_GRACE_MS = 60_000;
 
 /**
  * Returns the revision with the counts from before its deploy (`answers_before`), which must be stored since they soon
@@ -144,13 +139,9 @@ function isHealthyByLatestCounts(evidence: ReleaseEvidence, revision: StackRevis
   });
 }
 
-/** Looks for a fault of a release after its deploy has ended. */
-export function findLaterFault(evidence: ReleaseEvidence, revision: StackRevision): ReleaseFault | undefined {
-  return (
-    findCrashFault(evidence, revision) ??
-    findWorstFault(evidence, judgeResponses(evidence, revision, ERROR_PERIODS_MIN.later))
-  );
-}
+/** Judges the responses of a release after its deploy has ended. */
+export const findResponseFault = (evidence: ReleaseEvidence, revision: StackRevision): ReleaseFault | undefined =>
+  findWorstFault(evidence, judgeResponses(evidence, revision, ERROR_PERIODS_MIN.later));
 
 /** Whether a release with a fault has since been stable for a while, which shows that the cause was external. */
 export function hasRecovered(evidence: ReleaseEvidence, revision: StackRevision, fault: ReleaseFault): boolean {
@@ -195,26 +186,26 @@ function judgeResponses(evidence: ReleaseEvidence, revision: StackRevision, peri
 }
 
 /** Omits the stops by which the release itself has replaced tasks, since it is judged from their end on. */
-function listStopsAfterRelease(moment: StoreMoment, revision: StackRevision, service: Service): PlannedStop[] {
+export function listStopsAfterRelease(moment: StoreMoment, revision: StackRevision, service: Service): PlannedStop[] {
   return listRelatedStops(service, toHealthContext(moment)).filter(
     ({ action, until }) => !['update', 'rollback'].includes(action) || until > getLiveSince(revision),
   );
 }
 
-const toHealthContext = ({ view, now }: Pick<StoreMoment, 'view' | 'now'>): HealthContext => ({
+export const toHealthContext = ({ view, now }: Pick<StoreMoment, 'view' | 'now'>): HealthContext => ({
   view,
   now,
   times: computeAlertTimes(view.cluster()),
   samples: NO_SAMPLES,
 });
 
+/** Whether a node is down that was up when the deploy began. */
+export const hasLostNode = (view: StoreView, { created_at }: StackRevision): boolean =>
+  [...view.nodes.values()].some(({ status }) => status.state === 'down' && status.down_since > created_at);
+
 /** Whether a lost node or a stopped service explains errors better than the release does. */
-export function hasExternalCause(view: StoreView, { stack, created_at }: StackRevision): boolean {
-  const hasLostNode = [...view.nodes.values()].some(
-    ({ status }) => status.state === 'down' && status.down_since > created_at,
-  );
-  return hasLostNode || listStackServices(view, stack).some(({ stopped }) => stopped);
-}
+export const hasExternalCause = (view: StoreView, revision: StackRevision): boolean =>
+  hasLostNode(view, revision) || listStackServices(view, revision.stack).some(({ stopped }) => stopped);
 
 /** Whether the stack has lost a whole service since its deploy, for a reason that a rollback would not fix. */
 export function isMissingService(
@@ -225,7 +216,7 @@ export function isMissingService(
   const isMissing = (service: Service): boolean =>
     !isJob(service.spec) &&
     (shouldHaveNoTasks(service)
-      ? service.updated_at > ended_at
+      ? wasTakenDown(service) && service.updated_at > ended_at
       : isServiceStranded(assessServiceHealth(service, input), input));
   return state === 'succeeded' && listStackServices(moment.view, stack).some(isMissing);
 }
@@ -259,50 +250,3 @@ function findWorstFault({ now }: StoreMoment, verdicts: readonly ServiceVerdict[
   return { kind, service, text: `service ${service} ${what}: ${figures}`, at: formatRfc3339(now) };
 }
 
-function findCrashFault(evidence: ReleaseEvidence, revision: StackRevision): ReleaseFault | undefined {
-  const { view, now } = evidence;
-  for (const service of listStackServices(view, revision.stack)) {
-    const { id, spec } = service;
-    if (isJob(spec) || shouldHaveNoTasks(service)) continue;
-    const crashed = findLastingCrash(evidence, revision, service);
-    if (!crashed || findLastTaskChange(view.serviceRevisions.byService(id))?.stack_revision !== revision.number)
-      continue;
-    const text = `the tasks of service ${spec.name} fail: ${describeTaskFailure(crashed)}`;
-    return { kind: 'crashes', service: spec.name, text, at: formatRfc3339(now) };
-  }
-  return undefined;
-}
-
-/** Returns a task that has crashed recently, in a slot that keeps crashing or has not been restarted. */
-function findLastingCrash(evidence: ReleaseEvidence, revision: StackRevision, service: Service): Task | undefined {
-  const { view, now, serviceMissingAt = -Infinity } = evidence;
-  const since = Math.max(parseTime(revision.ended_at), serviceMissingAt + RESTART_GRACE_MS);
-  const tasks = [...view.tasks.byService(service.id)].filter((task) => hasCurrentContainerSpec(task, service));
-  if (!tasks.some(hasCrashed)) return undefined;
-  const otherStops = listStopsAfterRelease(evidence, revision, service).filter(
-    (stop) => stop.service.id !== service.id,
-  );
-  const isOwnFailure = (time: Millis): boolean => time > since && !otherStops.some((stop) => isDuringStop(time, stop));
-  for (const slot of Map.groupBy(tasks, getSlotKey).values()) {
-    const failed = slot.filter((task) => hasCrashed(task) && isOwnFailure(parseTime(task.updated_at)));
-    const last = failed.toSorted((a, b) => a.updated_at.localeCompare(b.updated_at)).at(-1);
-    if (!last) continue;
-    const isRecent = now < parseTime(last.updated_at) + FAILURE_FREE_MS;
-    const isRepeated = failed.length > 1 || last.crashes > 0;
-    if (isRecent && (isRepeated || isAbandoned(last, slot, now))) return last;
-  }
-  return undefined;
-}
-
-/**
- * A failure to start is not a crash: all tasks of the release have started once, so the node must lack something, such
- * as data or space.
- */
-const hasCrashed = (task: Task): boolean =>
-  hasFailed(task) && task.status.state !== 'rejected' && getTaskReason(task.status) !== 'start_failed';
-
-/** Whether the restart policy has given up on the slot: its last failed task has got no successor in time. */
-const isAbandoned = (last: Task, slot: readonly Task[], now: Millis): boolean =>
-  last.desired_state !== 'remove' &&
-  now >= parseTime(last.updated_at) + RESTART_GRACE_MS &&
-  !slot.some(({ created_at }) => created_at > last.created_at);

@@ -95,7 +95,7 @@ export interface DeployEnd extends Partial<Pick<StackRevision, 'fault' | 'watche
 
 /**
  * Returns the revision with its result, and without its registry logins. The logins from before the deploy
- * (`former_logins`) are kept if an automatic rollback may still follow, that is, if `rollback_within` is set.
+ * (`former_logins`) are kept if an automatic rollback may still follow.
  */
 export const endRevision = ({ now }: StoreMoment, revision: StackRevision, end: DeployEnd): StackRevision => ({
   ...revision,
@@ -103,7 +103,7 @@ export const endRevision = ({ now }: StoreMoment, revision: StackRevision, end: 
   ended_at: formatRfc3339(now),
   deadline: '',
   logins: {},
-  former_logins: end.state === 'succeeded' && revision.rollback_within > 0 ? revision.former_logins : {},
+  former_logins: end.state === 'succeeded' && revision.rollback_on_failure ? revision.former_logins : {},
 });
 
 /**

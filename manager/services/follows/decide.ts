@@ -10,6 +10,7 @@ import { limits } from '../../../lib/limits.js';
 import { keepLastBytes, truncateToBytes } from '../../../lib/truncate.js';
 import { stripControlCharacters } from '../../../model/follow/output.js';
 import { isCheckRequested } from '../../../model/follow/state.js';
+import { isAutomaticRollback } from '../../../model/revision/automatic.js';
 import { isRevisionInProgress, isSameStack } from '../../../model/revision/stack-history.js';
 import { makeFollowAttempt } from '../../../proto/follow-objects.js';
 import type { FollowAttempt, GitCommit, StackFollow, StackRevision, WaitingCommit } from '../../../proto/types.js';
@@ -120,7 +121,8 @@ function withWaitingCommit(
 function withUpkeep(moment: StoreMoment, stored: StackFollow, hasRun: boolean): StackFollow {
   const { view, now } = moment;
   const isRecovered = !stored.pause && stored.epoch !== getRecoveryEpoch(view);
-  const follow = isRecovered ? withPause(stored, { cause: 'recovery', author: '' }, now) : stored;
+  const judged = withLateFailures(view, stored);
+  const follow = isRecovered ? withPause(judged, { cause: 'recovery', author: '' }, now) : judged;
   const { attempt } = follow;
   if (!attempt) return follow;
   if (attempt.state === 'deploying') return withRevisionResult(moment, follow, attempt, hasRun);
@@ -161,15 +163,31 @@ function withRevisionResult(
   return { ...follow, attempt: isLive ? { ...ended, state: 'deployed' } : { ...ended, state: 'cancelled', message } };
 }
 
+/** Returns the revision that has the content of a commit, even if that commit has changed nothing. */
+const findAttemptRevision = (history: readonly StackRevision[], attempt: FollowAttempt): StackRevision | undefined =>
+  attempt.state === 'unchanged'
+    ? history.findLast(({ created_at }) => created_at <= attempt.ended_at)
+    : history.find(({ number }) => number === attempt.revision);
+
+/** A commit that was live has failed after all, if the leader has rolled its release back. */
+function withLateFailures(view: StoreView, follow: StackFollow): StackFollow {
+  const history = view.stackRevisions.byStack(follow.id);
+  const judge = (attempt: FollowAttempt): FollowAttempt => {
+    const own = ['deployed', 'unchanged'].includes(attempt.state) ? findAttemptRevision(history, attempt) : undefined;
+    if (!own?.fault || !history.some((next) => next.number === own.number + 1 && isAutomaticRollback(next)))
+      return attempt;
+    const failure = { error_code: 'DEPLOY_FAILED', message: toMessage(own.fault.text), ended_at: own.fault.at };
+    return { ...attempt, ...failure, state: 'failed', revision: own.number };
+  };
+  return { ...follow, attempt: follow.attempt && judge(follow.attempt), earlier: follow.earlier.map(judge) };
+}
+
 /** A rollback or a restore by hand has undone the commit if the services are no longer what it has made them. */
 function withRollbackNoted(view: StoreView, follow: StackFollow, attempt: FollowAttempt): StackFollow {
   const cause = follow.pause?.cause;
   if (cause !== 'rollback' && cause !== 'restore') return follow;
   const history = view.stackRevisions.byStack(follow.id);
-  const own =
-    attempt.state === 'unchanged'
-      ? history.findLast(({ created_at }) => created_at <= attempt.ended_at)
-      : history.find(({ number }) => number === attempt.revision);
+  const own = findAttemptRevision(history, attempt);
   if (!own || attempt.error_code !== '') return follow;
   const current =
     history.findLast(isRevisionInProgress)?.services ?? listStackServices(view, follow.id).map(({ spec }) => spec);

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { getFollowState } from '../../../model/follow/state.js';
+import { listCommitVerdicts } from '../../../model/follow/verdict.js';
 import { planNewEpoch } from '../../store/origin.js';
 import { ANA, BUILD_MS, FollowWorld } from '../../testing/follows.js';
 
@@ -193,4 +194,22 @@ test('a recovery of the managers pauses the following', async () => {
   assert.deepEqual([follows.record.pause?.cause, follows.deployed], ['recovery', ['v1']]);
   await follows.control('resume');
   await follows.awaitState('deployed');
+});
+
+test('a commit whose release keeps crashing has failed, as has a later one that changed nothing', async () => {
+  const follows = await FollowWorld.startDeployed();
+  await follows.push('late', 'deployed');
+  await follows.push('late#docs', 'unchanged');
+  await follows.world.pass(3 * MINUTE);
+  const verdicts = listCommitVerdicts(follows.record);
+  assert.deepEqual(
+    verdicts.map(({ summary }) => summary),
+    ['has failed as revision 2', 'has failed as revision 2', 'is deployed as revision 1'],
+  );
+  assert.match(verdicts[0]?.message ?? '', /^the tasks of service shop_web fail/);
+  assert.deepEqual([follows.world.serving, follows.record.pause], [['web:v1'], null]);
+  assert.ok((await listTroubles(follows)).flat().includes('commit_failed'));
+  await follows.push('late#again', 'failed');
+  await follows.push('v2', 'deployed');
+  assert.deepEqual(follows.world.history.slice(2), ['3 rolled_back to 1 succeeded', '4 deployed succeeded']);
 });

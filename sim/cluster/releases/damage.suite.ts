@@ -12,9 +12,11 @@ const RECORDED = new URL('../../../../sim/cluster/releases/testdata/38317acd.tsv
 
 const CORRECTED: Partial<Record<`${SetupName}: ${keyof typeof KINDS}`, Partial<Damage>>> = {
   // The update completes in both, but that commit's deploy never ended.
-  'x-ready: crashes after 13 s': { revision: 'succeeded' },
+  'x-ready: crashes after 13 s': { revision: 'faulty' },
   // That commit missed the failures of tasks that were deleted at once, so its deploy never ended.
   'monitor: 20s: crashes after 33 s': { command: 'failed', revision: 'failed' },
+  // That commit rolled nothing back after the deploy's end.
+  '--rollback-on-failure: crashes after 50 s': { update: 'rollback_started', left: 2 },
 };
 /** With these, the command's result is the same for every release. Otherwise only if it breaks in its first 5 s. */
 const WRITTEN: readonly SetupName[] = ['monitor: 20s', '--rollback-on-failure'];
@@ -25,7 +27,9 @@ function recorded(setup: string, kind: string): Damage {
     rows.find((one) => one.startsWith(`${setup}\t${kind}\t`)),
     'a recorded row',
   );
-  const [command = '', revision = '', update = '', replaced, left, failed] = row.split('\t').slice(2);
+  const [command = '', state = '', update = '', replaced, left, failed] = row.split('\t').slice(2);
+  // That commit saw no later crashes if the task history was short.
+  const revision = state === 'succeeded' && kind.startsWith('crashes') ? 'faulty' : state;
   return { command, revision, update, replaced: Number(replaced), left: Number(left), failed: Number(failed) };
 }
 

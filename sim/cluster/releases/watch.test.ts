@@ -58,6 +58,19 @@ test('watch: a new leader rolls a late failure back', async () => {
   assert.deepEqual([...rollout.images, ...rollout.history], ['app:1', 'app:1', 'succeeded', 'failed']);
 });
 
+test('watch: with --rollback-on-failure, a new leader rolls back what crashes after the command has ended', async () => {
+  const setup = { service: { deploy: { replicas: 2 } }, rollbackOnFailure: true };
+  const rollout = await running(setup, 3);
+  assert.equal(await rollout.deploy('app:2', setup, KINDS['crashes after 13 s']), 'succeeded');
+  const { leader } = rollout.cluster;
+  leader?.kill();
+  await rollout.pass(4_000);
+  leader?.start();
+  await rollout.pass(90_000);
+  assert.deepEqual([...rollout.images, ...rollout.history], ['app:1', 'app:1', 'succeeded', 'faulty', 'succeeded']);
+  assert.match(await rollout.troubles(), /was rolled back/);
+});
+
 test('watch: a bad deploy during the watch returns to the watched version', async () => {
   const rollout = await running(GOES_BACK);
   await rollout.deploy('app:2', GOES_BACK);
