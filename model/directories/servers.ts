@@ -189,7 +189,7 @@ export function runsOnlyTools({ command, args }: ContainerSpec): boolean {
 }
 
 /** Splits a command line at shell operators, since servers are often started by `sh -c`. */
-function splitCommands(words: readonly string[]): string[][] {
+export function splitCommands(words: readonly string[]): string[][] {
   const commands = words
     .join(' ')
     .replaceAll('\\\n', ' ')

@@ -1,7 +1,8 @@
 /**
  * Computes the operations that roll a stack back to one of its revisions. The removal of a stack is recorded as a
  * revision too. Its `removal.replicas` has the replica counts at that time, and `removal.target` is the number of the
- * revision that served until then. Jobs and migrations whose version has already run successfully are skipped. Pure.
+ * revision that served until then. Jobs and migrations whose version has already run successfully are skipped, unless
+ * they only copy assets. Pure.
  */
 import { swarmError } from '../../lib/errors.js';
 import { STACK_LABEL } from '../../model/labels.js';
@@ -11,6 +12,7 @@ import { hasVersionSucceeded, hasVersion, findRemovalAfter } from '../../model/r
 import { collectReferencedIds } from '../../model/revision/successors.js';
 import { buildRollbackSpec } from '../../model/revision/version.js';
 import { listSecretRefs } from '../../model/route/secrets.js';
+import { isAssetJob } from '../../model/service/asset-jobs.js';
 import { canSkipOnRollback } from '../../model/service/migration.js';
 import { isOneOffJob, getServiceMode } from '../../model/service/mode.js';
 import { sortForDeploy } from '../../model/stack/deploy-order.js';
@@ -19,7 +21,7 @@ import type { ObjectName } from '../../proto/gen/swarm/v1/ObjectName.js';
 import { makeNetwork } from '../../proto/objects.js';
 import type { Config, Network, Secret, Service, ServiceSpec, StackRevision } from '../../proto/types.js';
 import type { DeployPlan, ServiceOperation } from './operations.js';
-import { listRollbackWarnings, listStaleVolumeWarnings } from './rollback-warnings.js';
+import { listRollbackWarnings } from './rollback-warnings.js';
 import { planServiceChange, planServiceRemovals } from './services.js';
 
 export interface RollbackInput {
@@ -52,11 +54,7 @@ export function planRollback(input: RollbackInput): DeployPlan {
       kind === 'network' ? makeNetwork({ id, spec: { name } }) : [],
     ),
   ];
-  const {
-    replicas = {},
-    stopped = [],
-    target: numberBeforeRemoval,
-  } = findRemovalAfter(revisions, number)?.removal ?? {};
+  const { replicas = {}, stopped = [] } = findRemovalAfter(revisions, number)?.removal ?? {};
   const byName = new Map(services.map((service) => [service.spec.name, service]));
   const pairs = target.services.map((spec) => ({ current: byName.get(spec.name) ?? null, spec }));
   const reasons = pairs.flatMap(({ current, spec }) =>
@@ -76,15 +74,7 @@ export function planRollback(input: RollbackInput): DeployPlan {
   ];
   const liveSpecs = services.map(({ spec }) => spec);
   const skipped = target.services.filter(
-    (spec) => canSkipOnRollback(target.services, spec) && hasVersionSucceeded(spec, target, revisions),
-  );
-  /**
-   * The skipped jobs whose volumes may hold what another version of the job has written. If the job exists, that is so
-   * if it has another version now. If it was removed with the stack, that is so unless the rollback returns to the
-   * revision that served until the removal.
-   */
-  const skippedWithStaleVolumes = skipped.filter((spec) =>
-    byName.has(spec.name) ? !hasVersion(liveSpecs, spec) : numberBeforeRemoval !== number,
+    (spec) => canSkipOnRollback(target.services, spec) && !isAssetJob(target.services, spec) && hasVersionSucceeded(spec, target, revisions),
   );
   return {
     stack,
@@ -95,7 +85,6 @@ export function planRollback(input: RollbackInput): DeployPlan {
     warnings: [
       ...listRollbackWarnings(target, revisions),
       ...listKeptPolicyWarnings(target.services, liveSpecs),
-      ...skippedWithStaleVolumes.flatMap((spec) => listStaleVolumeWarnings(spec, target)),
     ],
     operations: operations.map((operation) => ({ ...operation, why: describeOutOfBandChange(operation, revisions) })),
   };
@@ -147,7 +136,7 @@ function mayNeverHaveRun(spec: ServiceSpec, { target, revisions }: RollbackInput
   // Do not block the return to the revision that served until the stack was removed, since there may be no better one.
   // The rollback then runs the job.
   if (findRemovalAfter(revisions, target.number)?.removal?.target === target.number) return false;
-  return isOneOffJob(spec) && !hasVersionSucceeded(spec, target, revisions);
+  return isOneOffJob(spec) && !isAssetJob(target.services, spec) && !hasVersionSucceeded(spec, target, revisions);
 }
 
 /**

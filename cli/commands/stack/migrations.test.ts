@@ -34,7 +34,7 @@ async function start(t: TestContext) {
   const tick = world.tick.bind(world);
   world.tick = async (ms) => {
     for (const task of [...view.tasks.values()])
-      if (task.status.state === 'running' && MIGRATION.test(task.service_name)) await world.report(task, 'complete');
+      if (task.status.state === 'running' && (MIGRATION.test(task.service_name) || task.service_name === 'shop_assets')) await world.report(task, 'complete');
     await tick(ms);
   };
   const hosts = (): string[] =>
@@ -129,13 +129,57 @@ test('a route passes to another service in one step, also if that recovers after
   assert.deepEqual([...seen], ['shop shop_web', 'old shop_web,shop shop_next']);
 });
 
-test('a rollback runs a global service, and warns of a volume that a skipped one fills', async (t) => {
+for (const [kind, keys] of Object.entries({ service: '', job: ', deploy: { mode: replicated-job }' }))
+  test(`a rollback runs a ${kind} that copies assets again, before the app starts, but no migration`, async (t) => {
+    const { world, run, deploy, runs } = await start(t);
+    const withAssets = (tag: string, web = tag): string => `services:
+  migrate: { image: "migrate:${tag}", command: rails db:prepare, volumes: ["assets:/app/public"] }
+  assets: { image: "assets:${tag}", command: cp -r /app/public/. /out, volumes: ["assets:/out"]${keys} }
+  web:
+    image: web:${web}
+    volumes: ["assets:/app/public"]
+    depends_on:
+      migrate: { condition: service_completed_successfully }
+      assets: { condition: service_completed_successfully }
+volumes: { assets: {} }`;
+    /** The tag of the assets in the volume, and of those that each task of the app has found at its start. */
+    const assets = { tag: '', found: [] as string[] };
+    const seen = new Set<string>();
+    world.store.watch(({ events }) => {
+      for (const { kind, object } of events) {
+        if (kind !== 'task' || seen.has(object.id)) continue;
+        const { image } = object.spec.container_spec;
+        if (image.startsWith('assets') && object.status.state === 'complete') assets.tag = image.slice(-1);
+        else if (image.startsWith('web') && object.status.state === 'running') assets.found.push(`${image} ${assets.tag}`);
+        else continue;
+        seen.add(object.id);
+      }
+    });
+    for (const tag of ['1', '2']) await deploy(withAssets(tag), '--no-backup');
+    const { code, out, err } = await run('swarm stack rollback shop');
+    assert.equal(code, 0, err);
+    assert.deepEqual(assets.found, ['web:1 1', 'web:2 2', 'web:1 1']);
+    assert.equal(world.named('shop_web').update_status?.state, 'rollback_completed');
+    assert.equal(out.match(/is not run again/g)?.length, 1);
+    assert.equal((await deploy(withAssets('3', 'bad'), '--no-backup --rollback-on-failure')).code, 1);
+    assert.deepEqual([assets.tag, world.serving], ['1', ['web:1']]);
+    assert.deepEqual(runs, ['1', '2', '3']);
+
+    await deploy(withAssets('4'), '--no-backup');
+    world.fails = ({ spec }) => spec.container_spec.image === 'assets:1';
+    assert.equal((await run('swarm stack rollback shop')).code, 1);
+    await world.pass(10_000);
+    assert.deepEqual(world.serving, ['web:1'], 'a failed copy does not hold the app back');
+
+    world.fails = () => false;
+    await deploy(withAssets('5'), '--no-backup');
+    world.fitsNode = ({ service_name }) => service_name !== 'shop_assets';
+    await run('swarm stack rollback --timeout 80s shop 1');
+    assert.deepEqual(world.serving, ['web:1'], 'nor does one that never starts');
+  });
+
+test('a rollback runs a global service', async (t) => {
   const { run, deploy, runs } = await start(t);
-  const mount = 'volumes: ["assets:/assets"]';
-  for (const tag of ['1', '2'])
-    await deploy(`${migrationWith(mount, tag)}\n    ${mount}\nvolumes: { assets: {} }`, '--no-backup');
-  assert.match((await run('swarm stack rollback --dry-run shop')).out, /shop_assets keeps .* --force shop_migrate/);
-  await run('swarm stack rm shop');
   for (const tag of ['3', '4']) await deploy(migrationWith('deploy: { mode: global }', tag));
   assert.deepEqual([(await run('swarm stack rollback shop')).code, runs.at(-1)], [0, '3']);
 });

@@ -12,6 +12,7 @@ import type { ProposedServices } from '../../../model/dataset/comparison.js';
 import { isAutomaticRollback } from '../../../model/revision/automatic.js';
 import { hasVersionSucceeded, findRemovalAfter } from '../../../model/revision/stack-history.js';
 import { isSameVersion } from '../../../model/revision/version.js';
+import { isAssetJob } from '../../../model/service/asset-jobs.js';
 import { getMaxStopGracePeriod } from '../../../model/service/defaults.js';
 import { canSkipOnRollback } from '../../../model/service/migration.js';
 import { isJob, getServiceMode } from '../../../model/service/mode.js';
@@ -157,9 +158,11 @@ function planServiceWrites(
   };
   const history = view.stackRevisions.byStack(revision.stack);
   const target = history.find(({ number }) => number === revision.restores);
-  const hasRun = step.run_skipped || (target !== undefined && hasVersionSucceeded(spec, target, history));
-  /** A rollback does not repeat a job or migration whose version has already succeeded. */
-  const skipsRun = hasRun && canSkipOnRollback(revision.services, spec);
+  /** A rollback does not repeat a job or migration whose version has succeeded, unless a later run has undone its work. */
+  const isDone =
+    step.run_skipped ||
+    (target !== undefined && hasVersionSucceeded(spec, target, history) && !isAssetJob(revision.services, spec));
+  const skipsRun = isDone && canSkipOnRollback(revision.services, spec);
   const restoreOptions = { ...attribution, skipsRun, isAutomatic: isAutomaticRollback(revision) };
   if (!live) {
     return buildServiceCreation(context, context.newId(), withLogin(spec, registryLogin), {

@@ -2,13 +2,14 @@
  * Decides whether a service may start tasks of its current version, by its `depends_on` (Compose Specification,
  * "depends_on"). Until it may, its tasks stay in the state `new` and show what they wait for, and its rolling update
  * does not begin. Once one task of the version has left the state `new`, only restarts may wait again (outage.ts). A
- * rollback to a version that has run before never waits.
+ * rollback to a version that has run before waits only for the jobs that copy its assets.
  *
  * A migration is a job whose completion other services wait for. A `StoreMoment` is a view of the cluster store
  * together with the current time. `plan` collects the writes of one transaction. `plan.waits` is the result of
  * `findDependencyBlocker`, and a change of any service in `plan.watchedServices` triggers another reconciliation.
  */
 import { parseTime, type Millis } from '../../../lib/clock.js';
+import { hasFailed } from '../../../model/health/slots.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { hasAddresses } from '../../../model/network/needs.js';
 import { getTaskReason } from '../../../model/reasons.js';
@@ -20,6 +21,7 @@ import {
 } from '../../../model/revision/service-history.js';
 import { hasVersionSucceeded, isDependencyBehind } from '../../../model/revision/stack-history.js';
 import { isSameTaskTemplate } from '../../../model/revision/version.js';
+import { isAssetJob } from '../../../model/service/asset-jobs.js';
 import { isCompletedInCurrentRun, isGlobal, isJobService } from '../../../model/service/job-runs.js';
 import { getJobSize } from '../../../model/service/mode.js';
 import { shouldHaveNoTasks } from '../../../model/service/stopped.js';
@@ -49,21 +51,19 @@ import { isDependencyDeadlock } from './voluntary-stop.js';
 
 /** Throttles status messages that contain a count. In a large service, the count changes with every task. */
 const MESSAGE_PERIOD_MS: Millis = 1_000;
+const ASSET_WAIT_MS: Millis = 60_000;
 
 /** Returns the dependencies that the service waits for, or undefined if its tasks may start. */
 export function findDependencyBlocker(snapshot: StoreMoment, service: Service): StartBlocker | undefined {
-  const { depends_on } = service.spec;
-  if (depends_on.length === 0 || hasPassedDependencies(service, snapshot.view)) return undefined;
-  /** A new version also waits for the migrations on which it depends indirectly, through its dependencies. */
-  const migrations = hasStartedBefore(service, snapshot.view) ? [] : listInheritedMigrations(service, snapshot.view);
-  const unmet = [...depends_on, ...migrations].flatMap((dependency) => {
+  if (service.spec.depends_on.length === 0) return undefined;
+  const unmet = listAwaitedDependencies(service, snapshot).flatMap((dependency) => {
     const unmetDependency = findUnmetDependency(dependency, service, snapshot);
     return unmetDependency ? { ...unmetDependency, service: dependency.service } : [];
   });
   if (unmet.length === 0) return undefined;
   return {
     message: `waiting for ${unmet.map(({ what, count }) => `${what}${count && ` (${count})`}`).join(', ')}`,
-    summary: unmet.map(({ what, hasFailed }) => `${what}${hasFailed ? ' (it has failed)' : ''}`).join(', '),
+    summary: unmet.map((each) => `${each.what}${each.hasFailed ? ' (it has failed)' : ''}`).join(', '),
     services: unmet.map(({ service }) => service),
   };
 }
@@ -142,10 +142,38 @@ function dependsOn({ spec }: Service, name: string, view: StoreView, visited = n
   });
 }
 
-function hasPassedDependencies(service: Service, view: StoreView): boolean {
+/**
+ * For a rollback to a version that has run before, returns until when it waits for its assets. An app may list them only
+ * at its start, but had better start without them than leave a bad release serving.
+ */
+export function findAssetWaitEnd(service: Service, view: StoreView): Millis | undefined {
+  if (!service.update_status || !isRollingBack(service)) return undefined;
   const history = view.serviceRevisions.byService(service.id);
-  if (isRollingBack(service) && (history.length === 0 || hasBeenTried(history))) return true;
-  return hasAdmittedTask(service, view, (task) => !isTaskOutdated(task, service, view));
+  const hasRunBefore = history.length === 0 || hasBeenTried(history);
+  return hasRunBefore ? parseTime(service.update_status.started_at) + ASSET_WAIT_MS : undefined;
+}
+
+function listAwaitedDependencies(service: Service, { view, now }: StoreMoment): ServiceDependency[] {
+  const { depends_on } = service.spec;
+  if (hasAdmittedTask(service, view, (task) => !isTaskOutdated(task, service, view))) return [];
+  const waitEnd = findAssetWaitEnd(service, view);
+  if (waitEnd !== undefined)
+    return now < waitEnd ? depends_on.filter((dependency) => isCopyingAssets(dependency, service, view)) : [];
+  // A new version also waits for the migrations on which it depends indirectly, through its dependencies.
+  return hasStartedBefore(service, view) ? depends_on : [...depends_on, ...listInheritedMigrations(service, view)];
+}
+
+/** Whether the rollback that has changed the dependent also runs this job again, and no task of that run has failed. */
+function isCopyingAssets({ service: name, condition }: ServiceDependency, dependent: Service, view: StoreView): boolean {
+  const job = view.services.byName(name);
+  if (condition !== 'completed' || !job || job.stack_revision !== dependent.stack_revision) return false;
+  const showsFailure = (task: Task): boolean =>
+    task.spec_version.index >= job.spec_version.index && (hasFailed(task) || task.crashes > 0);
+  return (
+    view.serviceRevisions.byService(job.id).at(-1)?.cause === 'rolled_back' &&
+    isAssetJob([job.spec, dependent.spec], job.spec) &&
+    ![...view.tasks.byService(job.id)].some(showsFailure)
+  );
 }
 
 /** A forced restart or a scheduled run brings no new code, so it need not wait for the migrations of other services. */

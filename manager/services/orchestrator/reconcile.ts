@@ -30,7 +30,7 @@ import { isTaskOutdated } from '../../rules/tasks/task.js';
 import { recordAnonymousVolumes } from './anonymous-volumes.js';
 import { findGateBlocker, recordUpgradeStart } from './app-upgrade.js';
 import { beginCanaries, promoteOrStopCanaryTasks, reconcileCanaries } from './canary.js';
-import { admitNewTasks, hasLeftStateNew, waitsForDependents, findDependencyBlocker } from './dependencies.js';
+import { admitNewTasks, hasLeftStateNew, waitsForDependents, findAssetWaitEnd, findDependencyBlocker } from './dependencies.js';
 import { endTasksOfLeftNodes } from './left-nodes.js';
 import { isResuming } from './outage.js';
 import { listPodServiceNames } from './pods.js';
@@ -160,6 +160,12 @@ function requestListenerReports(plan: ReconcilePlan, service: Service): boolean 
  */
 function deferUpdate(plan: ReconcilePlan, service: Service, blocker: StartBlocker): boolean {
   const { view } = plan;
+  // A rollback that waits for its assets must not become an update, which could have canaries, or be rolled back itself.
+  const assetWaitEnd = findAssetWaitEnd(service, view);
+  if (assetWaitEnd !== undefined && !findGateBlocker(service)) {
+    plan.scheduleWakeup(assetWaitEnd);
+    return false;
+  }
   // A task of the stable (old) version also counts while it is in the state `new`, which happens when its restart waits
   // for a dependency.
   const isStableVersion = (task: Task): boolean =>
