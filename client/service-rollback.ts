@@ -18,10 +18,20 @@ export interface ServiceRollback {
   number: number | undefined;
   /** The specification that the service would get. */
   target: ServiceSpec;
-  /** Whether the rollback would change nothing, because the service already runs the version of that revision. */
+  /** Whether there is nothing to do: the service has the version of that revision, or the rollback is a repetition. */
   isNeedless: boolean;
   /** Warnings about the volume and backup policies, which a rollback does not restore. */
   warnings: Warning[];
+}
+
+/**
+ * Whether the service's last change was a rollback. Docker's clients get Docker's swap then, which brings the given-up
+ * version back. A job has no update status, so its revisions tell.
+ */
+function isRolledBack(service: Service, history: readonly ServiceRevision[]): boolean {
+  const { spec, previous_spec: previous, update_status: status } = service;
+  const isScaledSince = previous !== null && isSameVersion(previous, spec);
+  return status?.state.startsWith('rollback_') || (history.at(-1)?.cause === 'rolled_back' && !isScaledSince);
 }
 
 /**
@@ -35,6 +45,8 @@ export function planServiceRollback(
 ): ServiceRollback {
   const { spec, previous_spec: previous } = service;
   if (revisionNumber === undefined) {
+    if (isRolledBack(service, history))
+      return { service, number: undefined, target: spec, isNeedless: true, warnings: [] };
     if (!previous) throw swarmError('NO_PREVIOUS_SPEC', { name: spec.name });
     // A rollback never restores the policies for a service's volumes and backups. If the last change affected only
     // these policies, the user probably expects it to be undone, so warn. Only the revisions reveal such a change,

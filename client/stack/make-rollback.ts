@@ -8,7 +8,7 @@ import {
   findLastGoodStackRevision,
   hasRevisionFailed,
   isRemoval,
-  findRemovalAfter,
+  findRepeatedRollbackTarget,
   findRollbackTarget,
 } from '../../model/revision/stack-history.js';
 import type { StackRevision } from '../../proto/types.js';
@@ -21,8 +21,8 @@ import { fetchClusterObjects, type RegistryAuthLookup, type PlannedDeploy } from
 export interface RollbackRequest {
   stack: string;
   /**
-   * The number of the target revision. Default: the last successful revision other than the current one or, for a
-   * removed stack, the revision that served until the removal.
+   * The number of the target revision. Default: the last successful revision other than the current one. After a
+   * rollback, it is that rollback's target, and for a removed stack, the revision that served until the removal.
    */
   to?: number | undefined;
   credentials: RegistryAuthLookup;
@@ -41,14 +41,7 @@ export async function makeRollbackPlan(
    * that number in `removal.target`. Undefined if the stack was never removed.
    */
   const numberBeforeRemoval = revisions.findLast(stackExists ? isRemoval : ({ removal }) => removal)?.removal?.target;
-  const latest = revisions.at(-1);
-  /**
-   * Whether the latest revision is a rollback that has begun to bring the removed stack back, but has not applied all
-   * its steps. That rollback is then repeated. `restores` is the number of the revision to which it returns.
-   */
-  const isRestoreUnfinished =
-    latest && latest.steps_done < latest.steps.length && findRemovalAfter(revisions, latest.restores);
-  const targetNumber = to ?? (!stackExists ? numberBeforeRemoval : isRestoreUnfinished ? latest.restores : undefined);
+  const targetNumber = to ?? (stackExists ? findRepeatedRollbackTarget(revisions)?.number : numberBeforeRemoval);
   const target =
     targetNumber === undefined ? findRollbackTarget(revisions) : getRevisionByNumber(revisions, stack, targetNumber);
   if (!target && numberBeforeRemoval) throw swarmError('STACK_REPLACED', { stack, number: numberBeforeRemoval });

@@ -220,7 +220,8 @@ test('advice: status names the bind mount whose file system hangs, without waiti
 });
 
 test('advice: a crash is blamed on a service at 0 replicas only if that had tasks which others may need', async () => {
-  const scaled = (name: string, image: string, replicas: number) => shop(name, image, { mode: { replicated: { replicas } } });
+  const scaled = (name: string, image: string, replicas: number) =>
+    shop(name, image, { mode: { replicated: { replicas } } });
   for (const [image, replicas, isBlamed] of [
     ['app:1', [0, 0], false],
     ['tool:1', [0, 0], false],

@@ -26,7 +26,11 @@ export function listRequiredServices<T extends { spec: ServiceSpec }>(
 }
 
 /** Whether `spec` requires `other`, or seems to call it. Names such as "db" count only within a stack or a network. */
-export function usesService(spec: ServiceSpec, other: ServiceSpec, services: ServiceLookup<{ spec: ServiceSpec }>): boolean {
+export function usesService(
+  spec: ServiceSpec,
+  other: ServiceSpec,
+  services: ServiceLookup<{ spec: ServiceSpec }>,
+): boolean {
   if (listRequiredServices(spec, services).some((required) => required.spec.name === other.name)) return true;
   const sharesNetwork = spec.task_template.networks.some(({ target }) =>
     other.task_template.networks.some((network) => network.target === target),

@@ -123,16 +123,15 @@ class CauseTracer {
     // An unschedulable task does not explain why other tasks fail.
     if (own && (rule.topic === 'tasks' || own.kind === 'cannot_start')) return own;
     const service = this.#stoppedServices.find(
-      (other) => this.#failedSoonAfter(problem, other, parseTime(other.updated_at)) && this.#mayNeed(state.service, other),
+      (other) =>
+        this.#failedSoonAfter(problem, other, parseTime(other.updated_at)) && this.#mayNeed(state.service, other),
     );
     return service && { kind: 'stopped', service };
   }
 
   /** Another service of the same image is mostly a worker, or a job such as a migration that users run by scaling it. */
   #mayNeed({ spec }: Service, { spec: other }: Service): boolean {
-    return (
-      getServiceImage(spec) !== getServiceImage(other) || usesService(spec, other, this.#context.view.services)
-    );
+    return getServiceImage(spec) !== getServiceImage(other) || usesService(spec, other, this.#context.view.services);
   }
 
   /** Tasks may crash, or fail their checks, while a service that they need is stopped. */

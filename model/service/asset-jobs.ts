@@ -14,14 +14,18 @@ const FILE_COMMAND =
   /^((\S*\/)?(ba|a|da)?sh -\w*c )?(exec )?((\S*\/)?(cp|rsync|tar|unzip|mv|rm|ln|mkdir|chown|chmod|cd|set|echo)( [^`(]*)?|((bundle exec|python3?|php) )?\S+ (collectstatic|assets:precompile|assets:install)( -\S+)*)$/;
 const ASSET_PATH = /(^|[/_.-])(assets|static|staticfiles|public|html|www|htdocs|dist|build)$/;
 /** Words of a name, a command or a variable that suggest a database. A URL or a stored value may lead to one. */
-const DATABASE_HINT = /migrat|schema|upgrade|database|sql|postgres|mongo|(?<![a-z])(db|dsn|pg[a-z]+)(?![a-z])|\b(?!https?:)\w+:\/\/|\$\{/i;
+const DATABASE_HINT =
+  /migrat|schema|upgrade|database|sql|postgres|mongo|(?<![a-z])(db|dsn|pg[a-z]+)(?![a-z])|\b(?!https?:)\w+:\/\/|\$\{/i;
 
 interface ServiceMount extends DirectoryMount {
   container: ContainerSpec;
 }
 
 const listMounts = (spec: ServiceSpec): ServiceMount[] =>
-  listDirectoryMounts(buildFirstSlotTask(spec)).map((mount) => ({ ...mount, container: spec.task_template.container_spec }));
+  listDirectoryMounts(buildFirstSlotTask(spec)).map((mount) => ({
+    ...mount,
+    container: spec.task_template.container_spec,
+  }));
 
 /** Whether the job only fills volumes or folders for other services of its stack, `specs`. */
 export function isAssetJob(specs: readonly ServiceSpec[], job: ServiceSpec): boolean {

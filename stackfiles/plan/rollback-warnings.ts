@@ -7,11 +7,7 @@
  * its tasks had started. Pure.
  */
 import { listMissingMigrationWarnings } from '../../model/revision/missing-migrations.js';
-import {
-  findRemovalAfter,
-  formatRevisionTitle,
-  findUndoingRollback,
-} from '../../model/revision/stack-history.js';
+import { findRemovalAfter, formatRevisionTitle, findUndoingRollback } from '../../model/revision/stack-history.js';
 import { createWarning, type Warning } from '../../model/warnings/warning.js';
 import type { StackRevision } from '../../proto/types.js';
 

@@ -74,7 +74,10 @@ export function planRollback(input: RollbackInput): DeployPlan {
   ];
   const liveSpecs = services.map(({ spec }) => spec);
   const skipped = target.services.filter(
-    (spec) => canSkipOnRollback(target.services, spec) && !isAssetJob(target.services, spec) && hasVersionSucceeded(spec, target, revisions),
+    (spec) =>
+      canSkipOnRollback(target.services, spec) &&
+      !isAssetJob(target.services, spec) &&
+      hasVersionSucceeded(spec, target, revisions),
   );
   return {
     stack,
@@ -82,10 +85,7 @@ export function planRollback(input: RollbackInput): DeployPlan {
     ...(objectsToRecreate.length > 0 && { recovered: objectsToRecreate }),
     ...(stopped.length > 0 && { stopped }),
     skipped: skipped.map(({ name }) => name),
-    warnings: [
-      ...listRollbackWarnings(target, revisions),
-      ...listKeptPolicyWarnings(target.services, liveSpecs),
-    ],
+    warnings: [...listRollbackWarnings(target, revisions), ...listKeptPolicyWarnings(target.services, liveSpecs)],
     operations: operations.map((operation) => ({ ...operation, why: describeOutOfBandChange(operation, revisions) })),
   };
 }

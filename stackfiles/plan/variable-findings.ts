@@ -55,7 +55,9 @@ export function findUnsetVariables(plan: DeployPlan, mentions: readonly Variable
   return [...Map.groupBy(unset, ({ name }) => name)].map(([name, places]) => {
     const affected = places.map((place) => ({
       ...place,
-      services: listAffectedServices(plan, place.keys).filter((service) => !place.namesVolume || replacesMount(service)),
+      services: listAffectedServices(plan, place.keys).filter(
+        (service) => !place.namesVolume || replacesMount(service),
+      ),
     }));
     const risky = affected.filter(({ unsetUse, services }) => unsetUse !== 'other' && services.length > 0);
     const services = (risky.length > 0 ? risky : affected).flatMap((place) => place.services);

@@ -117,8 +117,14 @@ export function collectVariableUses(tree: StackNode | undefined, context: UsesCo
       const isUnset = unset.includes(name) && !isInherited && !unusedMail.has(keys.join());
       const isIncomplete = origin.diagnostics.get(name)?.unreadable === false;
       const unsetUse = isUnset || isIncomplete ? classifyUse(name, template, keys, path) : undefined;
-      const namesVolume = unsetUse === 'mount_source' && keys[0] === 'services' && isDeclaredVolume(tree, String(value));
-      uses.mentions.push({ name, keys, ...(unsetUse && { unsetUse, isIncomplete }), ...(namesVolume && { namesVolume }) });
+      const namesVolume =
+        unsetUse === 'mount_source' && keys[0] === 'services' && isDeclaredVolume(tree, String(value));
+      uses.mentions.push({
+        name,
+        keys,
+        ...(unsetUse && { unsetUse, isIncomplete }),
+        ...(namesVolume && { namesVolume }),
+      });
     }
   }
   const services = findChild(tree, 'services');
@@ -160,7 +166,8 @@ function listUnusedMailSettings(tree: StackNode | undefined): Set<string> {
       return { keys, variables, isConfigured: isSet || (ADDRESS_KEY.test(keys[3] ?? '') && Boolean(value)) };
     });
   const unused = [...Map.groupBy(settings, ({ keys }) => keys[1]).values()].filter(
-    (group) => new Set(group.flatMap(({ variables }) => variables)).size > 1 && !group.some(({ isConfigured }) => isConfigured),
+    (group) =>
+      new Set(group.flatMap(({ variables }) => variables)).size > 1 && !group.some(({ isConfigured }) => isConfigured),
   );
   return new Set(unused.flat().map(({ keys }) => keys.join()));
 }

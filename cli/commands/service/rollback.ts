@@ -10,6 +10,7 @@
 import type { SkipBackupOption } from '../../../client/skip-backup.js';
 import { swarmError } from '../../../lib/errors.js';
 import { forecastServiceChange } from '../../../model/disruption/forecasts.js';
+import { isRollingBack } from '../../../model/service/update-state.js';
 import { listAppUpgradeWarnings } from '../../../model/warnings/app-upgrades.js';
 import { listDataDirectoryWarnings } from '../../../model/warnings/data-directories.js';
 import type { ConsentOptions } from '../../../model/questions/consent.js';
@@ -39,7 +40,8 @@ export const addCommand: AddCommand = (command, app) => {
     'after',
     `
 Without --to, the command undoes the last change, even if that was a scaling. It skips versions that did not run well.
-Registry credentials are never rolled back. A job runs again, unless it has a schedule.
+It never undoes a rollback, so it is safe to repeat. Registry credentials are never rolled back. A job runs again,
+unless it has a schedule.
 
 Examples:
   swarm service rollback web
@@ -58,10 +60,16 @@ export async function rollBack(app: App, ref: string, options: Options): Promise
   const networks = await listNetworks(app);
   const rollback = planServiceRollback(service, history, revision);
   app.warn(rollback.warnings);
+  const waitOptions = { services: [{ id, name: spec.name }], hint: `swarm service ps ${spec.name}`, rollback: true };
   if (rollback.isNeedless) {
     app.io.out(`${ref}\n`);
+    if (revision === undefined && isRollingBack(service)) return waitForConvergence(app, waitOptions, options);
     if (!options.quiet)
-      app.io.err(`${spec.name} already has the version of revision ${revision}. Nothing was changed.\n`);
+      app.io.err(
+        revision === undefined
+          ? `${spec.name} is already rolled back, so there is nothing to do. For another revision, use --to.\n`
+          : `${spec.name} already has the version of revision ${revision}. Nothing was changed.\n`,
+      );
     return exitCodes.done;
   }
   const change = { spec: rollback.target, before: spec };
@@ -76,8 +84,6 @@ export async function rollBack(app: App, ref: string, options: Options): Promise
   app.io.out(`${ref}\n`);
   if (!options.quiet)
     app.io.err(joinLines(describeRollback({ from: spec, to: updatedService.spec, history, networks })));
-  const hint = `swarm service ps ${spec.name}`;
-  const waitOptions = { services: [{ id, name: spec.name }], hint, rollback: true };
   return runAndReportDisruptions(app, { updated: [service] }, options, () =>
     waitForConvergence(app, waitOptions, options),
   );

@@ -37,7 +37,10 @@ export const addCommand: AddCommand = (command, app) => {
   command.addOption(
     new Option('--rehearse', 'First try the deploy on an isolated copy of the stack and its data').conflicts('backup'),
   );
-  command.option('--rollback-on-failure', 'If the deploy fails, or its tasks keep crashing soon after, roll back the whole stack');
+  command.option(
+    '--rollback-on-failure',
+    'If the deploy fails, or its tasks keep crashing soon after, roll back the whole stack',
+  );
   command.option(
     '--rollback-within <duration>',
     'The same, for crashes and error responses in this time after the deploy, such as 30m',

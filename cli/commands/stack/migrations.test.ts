@@ -34,7 +34,8 @@ async function start(t: TestContext) {
   const tick = world.tick.bind(world);
   world.tick = async (ms) => {
     for (const task of [...view.tasks.values()])
-      if (task.status.state === 'running' && (MIGRATION.test(task.service_name) || task.service_name === 'shop_assets')) await world.report(task, 'complete');
+      if (task.status.state === 'running' && (MIGRATION.test(task.service_name) || task.service_name === 'shop_assets'))
+        await world.report(task, 'complete');
     await tick(ms);
   };
   const hosts = (): string[] =>
@@ -150,7 +151,8 @@ volumes: { assets: {} }`;
         if (kind !== 'task' || seen.has(object.id)) continue;
         const { image } = object.spec.container_spec;
         if (image.startsWith('assets') && object.status.state === 'complete') assets.tag = image.slice(-1);
-        else if (image.startsWith('web') && object.status.state === 'running') assets.found.push(`${image} ${assets.tag}`);
+        else if (image.startsWith('web') && object.status.state === 'running')
+          assets.found.push(`${image} ${assets.tag}`);
         else continue;
         seen.add(object.id);
       }

@@ -22,7 +22,7 @@ test('--format json: stdout is one object, however a deploy or a rollback ends',
   assert.deepEqual(await deployed(file('1')), [0, 'succeeded', 1]);
   assert.deepEqual(await deployed(file('1')), [0, 'succeeded', null]);
   assert.deepEqual(await deployed(file('2')), [0, 'succeeded', 2]);
-  for (const revision of [3, 4])
+  for (const revision of [3, null])
     assert.deepEqual(await end(run('swarm stack rollback shop --format=json', NO_QUESTION)), [
       0,
       'succeeded',
@@ -33,13 +33,13 @@ test('--format json: stdout is one object, however a deploy or a rollback ends',
   const { error, revision, rollback } = jsonOf(await deploy(file('bad'), '--rollback-on-failure --format json'));
   assert.deepEqual(
     [error?.code, revision, rollback],
-    ['DEPLOY_FAILED', 6, { revision: 7, restores: 5, state: 'succeeded' }],
+    ['DEPLOY_FAILED', 4, { revision: 5, restores: 3, state: 'succeeded' }],
   );
   assert.deepEqual(await deployed('services: 1'), [1, 'failed', 'STACK_FILE_INVALID']);
   assert.deepEqual(await deployed(file('1'), '--timeout soon'), [1, 'failed', 'INVALID_FIELD']);
   assert.deepEqual(await deployed(file('1'), '--unknown'), [1, 'failed', 'USAGE']);
-  assert.deepEqual(await deployed(file('3'), '--detach'), [0, 'running', 8]);
-  assert.deepEqual(await deployed(file('4', ', x-canary: {tasks: 1, promote: manual}')), [3, 'awaits_promotion', 9]);
+  assert.deepEqual(await deployed(file('3'), '--detach'), [0, 'running', 6]);
+  assert.deepEqual(await deployed(file('4', ', x-canary: {tasks: 1, promote: manual}')), [3, 'awaits_promotion', 7]);
   assert.doesNotMatch((await run('swarm stack deploy --format json --help')).out, /"status"/);
 });
 

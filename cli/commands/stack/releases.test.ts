@@ -39,20 +39,71 @@ test('a deploy says that it watches the routes, and fails or warns if they answe
   assert.match((await run('swarm stack history shop')).out, /^6 .* faulty .* service shop_web answers worse/m);
 });
 
-test('a second rollback says that it brings the release back, and asks on a terminal', async (t) => {
+test('a deploy says what the leader still watches, and status and history tell of the rollback', async (t) => {
   const { world, run, deploy } = await liveSwarm(t);
+  assert.match((await deploy(file('1'), '--rollback-on-failure')).err, /^No automatic rollback can follow/m);
+  const { code, err } = await deploy(file('2'), '--rollback-on-failure');
+  assert.match(err, /^If this release keeps crashing within 10m\w*, the leader returns to revision 1\./m);
+  assert.equal(code, 0);
+  world.fails = ({ spec }) => spec.container_spec.image === 'web:2';
+  await world.report(world.wanted(world.named('shop_web').id)[0]!, 'failed');
+  await world.pass(90_000);
+  assert.deepEqual(world.serving, ['web:1']);
+  assert.match((await run('swarm status')).out, /was rolled back .*\n +the tasks of service shop_web fail/);
+  assert.match((await run('swarm stack history shop')).out, /^2 .* faulty .* shop_web fail.*\n3 .* rollback to 1/m);
+  await world.pass(20 * 60_000);
+  assert.match(world.notices.map(({ text }) => text).join(), /is faulty: [^]*The failed change is not in effect/);
+});
+
+test('a repeated rollback changes nothing, and a number still gets any revision', async (t) => {
+  const { world, run, deploy } = await liveSwarm(t);
+  const repeat = async (image: string, io = {}): Promise<void> => {
+    const { length } = world.revisions;
+    const { code, err } = await run('swarm stack rollback shop', io);
+    assert.deepEqual([code, world.serving, world.revisions.length], [0, [image], length]);
+    assert.match(err, /^Stack shop is already back at revision \d, so there is nothing to do/m);
+  };
   for (const tag of ['1', '2', '3']) await deploy(file(tag));
-  assert.doesNotMatch((await run('swarm stack rollback shop', TERMINAL)).err, /Warning: revision/);
-  const warning = /Warning: revision 3 was rolled back by revision 4, .* "swarm stack rollback shop 1"/;
-  const declined = await run('swarm stack rollback shop', TERMINAL);
-  assert.deepEqual([declined.code, world.serving], [1, ['web:2']]);
-  assert.match(declined.err, warning);
-  assert.match((await run('swarm stack rollback --dry-run shop')).out, warning);
-  await run('swarm stack rollback shop', { ...TERMINAL, readLine: () => Promise.resolve('y') });
+  await run('swarm stack rollback shop');
+  for (const io of [{}, TERMINAL]) await repeat('web:2', io);
+  await deploy(file('bad'), '--rollback-on-failure');
+  await repeat('web:2');
+  await run('swarm service update --image web:by-hand --no-resolve-image shop_web');
+  await run('swarm stack rollback shop');
+  assert.deepEqual(world.serving, ['web:2']);
+  assert.match((await run('swarm stack rollback shop 3')).err, /Warning: revision 3 was rolled back by revision 4/);
+  await repeat('web:3');
+});
+
+test('a repeated rollback continues one that is under way, and retries one that has failed', async (t) => {
+  const { world, run, deploy } = await liveSwarm(t);
+  for (const tag of ['1', '2']) await deploy(file(tag));
+  world.fails = ({ spec }) => spec.container_spec.image === 'web:1';
+  assert.equal((await run('swarm stack rollback shop')).code, 1);
+  world.fails = () => false;
+  await run('swarm service update --force shop_web');
+  assert.equal((await run('swarm stack rollback shop')).code, 0);
+  assert.deepEqual([world.history.at(-1), world.serving], ['4 rolled_back to 1 succeeded', ['web:1']]);
+  await deploy(file('3'));
+  await world.begin(world.revisions[3]!.services, { restores: 4 });
+  assert.deepEqual([(await run('swarm stack rollback shop')).code, world.serving], [0, ['web:1']]);
+});
+
+test('a repeated rollback of a service changes nothing', async (t) => {
+  const { world, run, deploy } = await liveSwarm(t);
+  const rollBackTwice = async (): Promise<string[]> => {
+    await run('swarm service rollback shop_web');
+    const { code, err } = await run('swarm service rollback shop_web');
+    assert.match(err, /^shop_web is already rolled back, so there is nothing to do/m);
+    assert.equal(code, 0);
+    return world.serving;
+  };
+  for (const tag of ['1', '2', '3']) await deploy(file(tag));
+  assert.deepEqual(await rollBackTwice(), ['web:2']);
+  await run('swarm service scale shop_web=0');
+  assert.deepEqual(await rollBackTwice(), ['web:2']);
+  await run('swarm service rollback --to 3 shop_web');
   assert.deepEqual(world.serving, ['web:3']);
-  const scripted = await run('swarm stack rollback shop');
-  assert.match(scripted.err, /Warning: revision 4 was rolled back by revision 5/);
-  assert.deepEqual([scripted.code, world.serving], [0, ['web:2']]);
 });
 
 test('a bare rollback refuses if only failed releases are left', async (t) => {

@@ -63,7 +63,7 @@ test('a rollback brings a removed stack back as it was, and its history goes on'
   assert.deepEqual([view.secrets.size, view.configs.size, view.networks.size], [0, 0, 1]);
   await succeed('stack rollback shop');
   assert.deepEqual([world.serving, key()], [['web:2', 'web:2'], 'second']);
-  await succeed('stack rollback shop');
+  await succeed('stack rollback shop 1');
   assert.deepEqual([world.serving, key()], [['web:1', 'web:1'], 'first']);
   await passHours(world, 2);
   assert.deepEqual([world.revisions.map(({ number }) => number), view.removedObjects.size], [[1, 2, 4, 5], 0]);
@@ -110,7 +110,7 @@ test('a new stack of that name is not replaced unasked, and does not push the re
   assert.match((await run('swarm stack rollback shop')).err, /was removed and deployed again/);
   await succeed('stack rollback shop 1');
   assert.equal(key(), 'first');
-  await succeed('stack rollback shop');
+  await succeed(`stack rollback shop ${world.revisions.at(-2)?.number}`);
   assert.equal(key(), 'other');
 });
 

@@ -3,17 +3,17 @@
  */
 import { Option } from 'commander';
 import { limits } from '../../../lib/limits.js';
+import { shellQuote } from '../../../lib/shell-quote.js';
 import type { PlannedDeploy } from '../../../client/stack/make-plan.js';
 import { makeRollbackPlan } from '../../../client/stack/make-rollback.js';
 import { predictPlanImpact } from '../../../client/stack/impact.js';
 import { renderPlan } from '../../../stackfiles/plan/format.js';
-import { describeUndoneRollback } from '../../../stackfiles/plan/rollback-warnings.js';
+import { hasChanges } from '../../../stackfiles/plan/operations.js';
 import type { App } from '../../app.js';
 import { createClusterContext } from '../../cluster-client.js';
-import { exitCodes } from '../../exit-codes.js';
+import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { addResultFormat, createYesOption } from '../../flags/scripting.js';
 import { addConsentOptions } from '../consent.js';
-import { confirm, isInteractive } from '../../confirm.js';
 import type { AddCommand } from '../shared.js';
 import { createSkipBackupOption } from '../skip-backup.js';
 import { addDeployOptions, executePlan, type DeployFlags } from './execute-plan.js';
@@ -23,7 +23,6 @@ import { printPlan } from './plan.js';
 import { createCredentialsLookup } from './request.js';
 import { withStackExistenceCheck, parseRevision } from './revisions.js';
 import { printDeployTarget } from './target.js';
-import { formatPromptedRisk } from '../../render/warning.js';
 
 type Options = DeployFlags & PlanFormatFlags & { dryRun?: boolean; withRegistryAuth?: boolean };
 
@@ -32,7 +31,8 @@ export const addCommand: AddCommand = (command, app) => {
     .argument('<stack>')
     .argument('[revision]', 'its number in "swarm stack history" (default: the last other good one)')
     .addOption(new Option('--dry-run', 'Show what would change, and do not roll back'))
-    .addOption(createYesOption('Do not ask before returning to a release that was rolled back'));
+    // Scripts pass it, as to other commands that change a stack.
+    .addOption(createYesOption('Has no effect').hideHelp());
   addConsentOptions(command).addOption(
     new Option('--with-registry-auth', 'Send registry authentication details to the nodes'),
   );
@@ -42,9 +42,10 @@ export const addCommand: AddCommand = (command, app) => {
     'after',
     `
 Prints its plan, and gives every service the version that it had in the revision. Services that were added since are
-removed, and removed ones return. Numbers of replicas, volumes and their data stay as they are. Jobs do not run again.
-Without a revision, it skips those that have failed. If it would bring back one that was rolled back, it warns, and asks
-on a terminal. For ${limits.removal_kept_hours} hours, it also brings back a removed stack.
+removed, and removed ones return. Numbers of replicas, volumes and their data stay as they are. Jobs do not run again,
+except those that only copy files into a volume. Without a revision, it skips those that have failed or were rolled back.
+After a rollback, it keeps that rollback's target, so it is safe to repeat. For ${limits.removal_kept_hours} hours, it also
+brings back a removed stack.
 
 Examples:
   swarm stack rollback shop
@@ -59,6 +60,9 @@ Examples:
       const planned = await withStackExistenceCheck(app, stack, makeRollbackPlan(context, request));
       printDeployTarget(app, { stack }, options);
       if (options.dryRun) return printPlan(app, planned, options);
+      const last = planned.history.revisions.at(-1);
+      if (to === undefined && last?.cause === 'rolled_back' && last.state === 'succeeded' && !hasChanges(planned.plan))
+        return reportRepetition(app, planned, options);
       // Leave out the warnings and the expected downtimes of services here, since `executePlan` prints them with its
       // progress.
       app.io.out(
@@ -68,22 +72,16 @@ Examples:
           options,
         ),
       );
-      if (to === undefined && !(await confirmRolledBackTarget(app, planned))) return exitCodes.failed;
       return executePlan(app, planned, options);
     }),
   );
 };
 
-/**
- * On a terminal, asks before returning to a release that somebody has already rolled back. Scripts only get the plan's
- * warning.
- */
-async function confirmRolledBackTarget(app: App, { plan, history: { revisions } }: PlannedDeploy): Promise<boolean> {
-  const target = revisions.find(({ number }) => number === plan.restores);
-  const warning = target && describeUndoneRollback(target, revisions);
-  if (warning === undefined || !isInteractive(app)) return true;
-  app.io.err(`${formatPromptedRisk(warning)}\n`);
-  if (await confirm(app, `Return to revision ${plan.restores}?`)) return true;
-  app.io.err('Nothing was changed.\n');
-  return false;
+function reportRepetition(app: App, { plan: { stack, restores } }: PlannedDeploy, { quiet }: Options): ExitCode {
+  app.result.add({ stack, restores, revision: null, operations: [] });
+  if (!quiet)
+    app.io.err(
+      `Stack ${stack} is already back at revision ${restores}, so there is nothing to do. For another revision, give its number from "swarm stack history ${shellQuote(stack)}"\n`,
+    );
+  return exitCodes.done;
 }

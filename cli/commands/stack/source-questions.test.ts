@@ -116,7 +116,9 @@ test('an unset prefix of a volume is no question, unless the service runs with a
 test('a mail server whose variables are all unset is no question, unlike one that only lacks its password', async (t) => {
   const { deploy, commit } = await startShop(t);
   const mail = (host: string, more = '') =>
-    web(`environment: {SMTP_HOST: "${host}", SMTP_PORT: "\${PORT:-587}", SMTP_USER: "\${U}", SMTP_PASSWORD: "\${P}"${more}}`);
+    web(
+      `environment: {SMTP_HOST: "${host}", SMTP_PORT: "\${PORT:-587}", SMTP_USER: "\${U}", SMTP_PASSWORD: "\${P}"${more}}`,
+    );
   for (const [files, shell] of [
     [mail('${H}'), { H: 'mail.example.com' }],
     [mail('${H}'), { U: 'shop' }],
@@ -124,7 +126,10 @@ test('a mail server whose variables are all unset is no question, unlike one tha
     [mail('${H}', ', DB_PASSWORD: "${P}"'), {}],
     [mail('${H}', ', MAIL_DB_PASSWORD: "${P}"'), {}],
   ] as const)
-    assert.match(await deploy(files, 1, '', shell), /P is not set, so shop_web would get an empty or incomplete password/);
+    assert.match(
+      await deploy(files, 1, '', shell),
+      /P is not set, so shop_web would get an empty or incomplete password/,
+    );
   await commit(mail('${H}'));
   await deploy(mail('${H}', ', MAIL_TOKEN: "${T}"'));
 });

@@ -84,7 +84,11 @@ volumes: {data: }
   const removed = await cluster.trySwarm('secret', 'rm', 'shop_key.v2');
   assert.equal(removed.code, 0);
   assert.match(removed.stderr, /no rollback can restore revisions 2, .* of stack shop/);
-  assert.match((await cluster.trySwarm('stack', 'rollback', 'shop')).stderr, /secret shop_key\.v2 has been removed/);
+  assert.match((await cluster.trySwarm('stack', 'rollback', 'shop')).stderr, /there is nothing to do/);
+  assert.match(
+    (await cluster.trySwarm('stack', 'rollback', 'shop', '2')).stderr,
+    /secret shop_key\.v2 has been removed/,
+  );
 
   await cluster.lab.must('h1', [
     'sh',

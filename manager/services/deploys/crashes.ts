@@ -44,7 +44,9 @@ export function judgeCrashes(evidence: ReleaseEvidence, revision: StackRevision)
 function judgeSlots(evidence: ReleaseEvidence, revision: StackRevision, service: Service): CrashVerdict[] {
   const { view, now, removedFailures = [], serviceMissingAt = -Infinity } = evidence;
   const { name } = service.spec;
-  const tasks = [...removedFailures, ...view.tasks.byService(service.id)].filter((task) => task.service_id === service.id && hasCurrentContainerSpec(task, service));
+  const tasks = [...removedFailures, ...view.tasks.byService(service.id)].filter(
+    (task) => task.service_id === service.id && hasCurrentContainerSpec(task, service),
+  );
   if (!tasks.some(hasCrashed) || !isChangedByRelease(view, revision, service)) return [];
   const outageEnd = Math.max(serviceMissingAt, findDependencyOutageEnd(evidence, revision, service));
   const since = Math.max(parseTime(revision.ended_at), outageEnd + RESTART_GRACE_MS);
@@ -74,7 +76,8 @@ function judgeSlots(evidence: ReleaseEvidence, revision: StackRevision, service:
 }
 
 const isChangedByRelease = (view: StoreView, { stack, number }: StackRevision, { id, spec }: Service): boolean =>
-  spec.labels[STACK_LABEL] === stack && findLastTaskChange(view.serviceRevisions.byService(id))?.stack_revision === number;
+  spec.labels[STACK_LABEL] === stack &&
+  findLastTaskChange(view.serviceRevisions.byService(id))?.stack_revision === number;
 
 /**
  * Returns when a dependency of the service was last down since the deploy, or -Infinity. Its address may be in a secret,

@@ -154,7 +154,10 @@ export class Deployer extends KeyedLoop<DeployerOptions> {
     const stack = task.service_labels[STACK_LABEL] ?? '';
     this.#observers.get(stack)?.noteRemoved(task);
     if (task.status.state === 'failed' && this.#isWatched(stack))
-      this.#removedFailures.set(stack, [...(this.#removedFailures.get(stack) ?? []), task].slice(-REMOVED_FAILURES_MAX));
+      this.#removedFailures.set(
+        stack,
+        [...(this.#removedFailures.get(stack) ?? []), task].slice(-REMOVED_FAILURES_MAX),
+      );
   }
 
   #observe(stack: string): DeployObservation {

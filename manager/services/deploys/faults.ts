@@ -249,4 +249,3 @@ function findWorstFault({ now }: StoreMoment, verdicts: readonly ServiceVerdict[
   const what = kind === 'answers_worse' ? 'answers worse than before' : 'fails most requests';
   return { kind, service, text: `service ${service} ${what}: ${figures}`, at: formatRfc3339(now) };
 }
-

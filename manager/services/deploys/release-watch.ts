@@ -48,7 +48,8 @@ function planFaultWrites(evidence: ReleaseEvidence, history: History, last: Stac
   const crashes = judgeCrashes(evidence, last);
   const responseFault = last.fault && last.fault.kind !== 'crashes' ? undefined : findResponseFault(evidence, last);
   const [windows, age] = [getRollbackWindows(last), now - parseTime(last.ended_at)];
-  const crashLoop = crashes?.isCrashLoop && age < windows.crashes && !hasLostNode(view, last) ? crashes.fault : undefined;
+  const crashLoop =
+    crashes?.isCrashLoop && age < windows.crashes && !hasLostNode(view, last) ? crashes.fault : undefined;
   // With the kind `still_fails`, most requests fail, but a rollback is not known to help.
   const errors = responseFault?.kind === 'answers_worse' && age < windows.errors ? responseFault : undefined;
   const fault = crashLoop ?? errors ?? crashes?.fault ?? responseFault;
@@ -69,7 +70,10 @@ function planFaultWrites(evidence: ReleaseEvidence, history: History, last: Stac
 
 /** A rollback would also undo what has changed without a revision, such as an added service or an automatic update. */
 const isChangedSinceDeploy = (view: StoreView, { stack, services }: StackRevision): boolean =>
-  !isSameStack(services, listStackServices(view, stack).map(({ spec }) => spec));
+  !isSameStack(
+    services,
+    listStackServices(view, stack).map(({ spec }) => spec),
+  );
 
 /**
  * Deletes `former_logins`: the registry credentials from before a deploy, which were saved for a rollback that can no

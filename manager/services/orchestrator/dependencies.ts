@@ -164,7 +164,11 @@ function listAwaitedDependencies(service: Service, { view, now }: StoreMoment): 
 }
 
 /** Whether the rollback that has changed the dependent also runs this job again, and no task of that run has failed. */
-function isCopyingAssets({ service: name, condition }: ServiceDependency, dependent: Service, view: StoreView): boolean {
+function isCopyingAssets(
+  { service: name, condition }: ServiceDependency,
+  dependent: Service,
+  view: StoreView,
+): boolean {
   const job = view.services.byName(name);
   if (condition !== 'completed' || !job || job.stack_revision !== dependent.stack_revision) return false;
   const showsFailure = (task: Task): boolean =>

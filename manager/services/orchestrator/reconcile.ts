@@ -30,7 +30,13 @@ import { isTaskOutdated } from '../../rules/tasks/task.js';
 import { recordAnonymousVolumes } from './anonymous-volumes.js';
 import { findGateBlocker, recordUpgradeStart } from './app-upgrade.js';
 import { beginCanaries, promoteOrStopCanaryTasks, reconcileCanaries } from './canary.js';
-import { admitNewTasks, hasLeftStateNew, waitsForDependents, findAssetWaitEnd, findDependencyBlocker } from './dependencies.js';
+import {
+  admitNewTasks,
+  hasLeftStateNew,
+  waitsForDependents,
+  findAssetWaitEnd,
+  findDependencyBlocker,
+} from './dependencies.js';
 import { endTasksOfLeftNodes } from './left-nodes.js';
 import { isResuming } from './outage.js';
 import { listPodServiceNames } from './pods.js';

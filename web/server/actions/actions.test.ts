@@ -23,7 +23,7 @@ const shopWith = (more: ServiceSpecInput) => async (): Promise<AlertWorld> => {
 const rest = (world: AlertWorld): Promise<void> => world.pass(20_000);
 
 test('actions: scale, set-image, restart and roll-back store what their commands do', async (t) => {
-  const { act, world } = await twins(t, shopWith(replicas(1)));
+  const { tab, act, world } = await twins(t, shopWith(replicas(1)));
   const scaled = await act({ kind: 'scale', service: 'app', replicas: 2 }, rest);
   assert.equal(scaled.command, 'swarm service scale app=2');
   assert.deepEqual(linesOf(scaled), ['deploy.replicas: 1 > 2', 'starts 1 task']);
@@ -44,6 +44,7 @@ test('actions: scale, set-image, restart and roll-back store what their commands
   const { spec } = world.named('app');
   assert.deepEqual([spec.task_template.container_spec.image, spec.mode.replicated?.replicas], ['app:1', 3]);
   assert.equal(world.store.view.serviceRevisions.byService(world.named('app').id).at(-1)?.author, 'ana');
+  assert.ok((await tab.ask('action.plan', { kind: 'roll-back', service: 'app' })).isNothing, 'a second click');
 });
 
 test('actions: a plan says when there is nothing to do, and why an action cannot be taken', async (t) => {
@@ -67,13 +68,14 @@ test('actions: a plan says when there is nothing to do, and why an action cannot
     await assert.rejects(tab.callAny('action.plan', action).all(), { code }, JSON.stringify(action));
 });
 
-test('actions: the rollback of a stack names its revision in the command', async (t) => {
-  const { act, both, world } = await twins(t, shopWith(replicas(1)));
+test('actions: the rollback of a stack names its revision in the command, and a second click does nothing', async (t) => {
+  const { act, both, tab, world } = await twins(t, shopWith(replicas(1)));
   await both((each) => each.deploy([shop('app', 'app:2'), shop('db', 'db:1'), shop('extra', 'extra:1')]));
   const back = await act({ kind: 'roll-back-stack', stack: 'shop' }, (each) => each.finish());
   assert.equal(back.command, 'swarm stack rollback shop 1');
   assert.deepEqual(back.changes.map(({ verb, name }) => `${verb} ${name}`).sort(), ['remove extra', 'update app']);
   assert.equal(world.named('app').spec.task_template.container_spec.image, 'app:1');
+  assert.ok((await tab.ask('action.plan', { kind: 'roll-back-stack', stack: 'shop' })).isNothing);
 });
 
 test('actions: a stack is stopped and started, and the plan of its removal needs its name', async (t) => {

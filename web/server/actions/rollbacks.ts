@@ -35,7 +35,10 @@ export const rollbackActions: ActionHandlers<'roll-back' | 'roll-back-stack'> = 
       const stack = await findDeployingStack(context, service);
       if (stack !== undefined) return prepareDeployAbort(context, stack, service, action.revision);
       const { revisions: history } = await context.cluster.listServiceRevisions({ ref: service.id }, context.call);
-      const rollback = planServiceRollback(service, history, action.revision ?? findPreviousVersion(history)?.number);
+      // A second click must not undo the rollback of the first.
+      const latest = history.at(-1);
+      const byDefault = latest?.cause === 'rolled_back' ? latest : findPreviousVersion(history);
+      const rollback = planServiceRollback(service, history, action.revision ?? byDefault?.number);
       const { number, target: spec } = rollback;
       const command = formatSwarmCommand(
         'service',
@@ -46,7 +49,7 @@ export const rollbackActions: ActionHandlers<'roll-back' | 'roll-back-stack'> = 
       if (rollback.isNeedless)
         return createNoOpAction(
           command,
-          `service ${spec.name} has the version of revision ${number} already`,
+          `service ${spec.name} ${number === undefined ? 'is rolled back' : `has the version of revision ${number}`} already`,
           rollback.warnings,
         );
       const hasFailed = history.some((entry) => entry.number === number && entry.outcome === 'failed');
