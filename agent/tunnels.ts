@@ -12,7 +12,7 @@ import type { ChownClone } from './volumes/clone-owner.js';
 import type { NodeCallHandlers } from './server/calls.js';
 import { NodeTunnels, type NodeTunnelsOptions } from './server/tunnels.js';
 import type { TaskMountResolver } from './volumes/driver-options.js';
-import type { VolumeRetainer } from './volumes/retained-volumes.js';
+import type { TaskVolumeRetainer } from './volumes/retained-volumes.js';
 import type { VolumeGuard } from './volumes/volume-guard.js';
 
 export interface AgentTunnels {
@@ -34,7 +34,7 @@ export interface AgentTunnels {
   /** Gives a PostgreSQL standby's volume, cloned from the primary, to the container's user. */
   readonly chownClone: ChownClone | undefined;
   /** Retains volumes whose data would otherwise be removed with a task's container. */
-  readonly keptVolumes: Pick<VolumeRetainer, 'withRetention' | 'watchWrites'> | undefined;
+  readonly keptVolumes: TaskVolumeRetainer | undefined;
   /** Keeps the private copies of the backup method `freeze`. */
   readonly freezes: Pick<FreezeService, 'removeCopies'> | undefined;
   readonly removalCleaner?: RemovalCleaner;

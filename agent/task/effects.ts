@@ -174,9 +174,8 @@ export class TaskEffectExecutor {
    * Creates the container. Then marks the volumes that get their first data from this task, so that they count as
    * authoritative if other nodes have volumes of the same names.
    */
-  async #create(): Promise<void> {
-    const { engine, limiter, images, preparer, log } = this.#deps;
-    const task = this.#runner.task();
+  async #create(task = this.#runner.task()): Promise<void> {
+    const { engine, limiter, images, preparer, keptVolumes, log } = this.#deps;
     const config = await preparer.buildConfig(task, this.#runner.networkOwner());
     const whileWanted = (work: Promise<void>): Promise<boolean> => this.#waitUnlessCancelled(work);
     const created = await this.#imageCopyWaiter.createContainer(
@@ -184,6 +183,15 @@ export class TaskEffectExecutor {
       config,
     );
     if (!created) return;
+    // Only the container shows which image its name has led to.
+    const outdated = await keptVolumes?.listCachesOfReplacedImage(created.container.id, task).catch(async (error: unknown) => {
+      await engine.removeContainer(created.container.id);
+      throw error;
+    });
+    if (outdated?.length) {
+      await engine.removeContainer(created.container.id);
+      return this.#create({ ...task, reused_volumes: task.reused_volumes.filter(({ name }) => !outdated.includes(name)) });
+    }
     this.#runner.onCreated(created);
     await preparer.markVolumes(task);
     if (created.warning !== '') log.warn({ task: task.id }, `the engine warns: ${created.warning}`);

@@ -4,7 +4,7 @@ import type { Task } from '../../proto/types.js';
 import type { Engine } from '../engine/engine.js';
 import type { TaskLogs } from '../kept-logs/kept-logs.js';
 import { mayMountSingleFile, type SqliteRecovery } from '../sqlite/recovery.js';
-import type { VolumeRetainer } from '../volumes/retained-volumes.js';
+import type { TaskVolumeRetainer } from '../volumes/retained-volumes.js';
 
 export interface RemovalHooks {
   /** Copies the container's remaining log lines to the node's log archive. */
@@ -13,7 +13,7 @@ export interface RemovalHooks {
    * Decides whether the container's anonymous volumes are kept or removed with it. `withRetention` passes that decision
    * to the given function, as the options for the removal.
    */
-  keptVolumes: Pick<VolumeRetainer, 'withRetention' | 'watchWrites'> | undefined;
+  keptVolumes: TaskVolumeRetainer | undefined;
   sqlite?: Pick<SqliteRecovery, 'recover' | 'forget'> | undefined;
 }
 

@@ -28,20 +28,29 @@ const COPY_TAIL: Millis = 1000;
 /** For a volume of which it is not known who has written what. Every file counts as written, and none as installed. */
 export const UNKNOWN_LIFETIME: ContainerLifetime = { createdAt: 0, startedAt: Infinity };
 
-/**
- * Returns undefined if the task has written nothing. The scan is breadth-first, so that one which `shouldStop` ends has
- * missed only the deepest files, which mostly are those of libraries.
- */
-export async function scanContent(
-  { folder, target }: Pick<TaskAnonymousVolume, 'folder' | 'target'>,
+type ScannedVolume = Pick<TaskAnonymousVolume, 'folder' | 'target'>;
+
+/** Returns undefined if the task has written nothing. */
+export const scanContent = async (
+  volume: ScannedVolume,
   lifetime: ContainerLifetime,
   shouldStop: () => boolean,
-): Promise<AnonymousContent | undefined> {
+): Promise<AnonymousContent | undefined> => (await gatherEvidence(volume, lifetime, shouldStop)).classify();
+
+export const containsCode = async (volume: ScannedVolume): Promise<boolean> =>
+  (await gatherEvidence(volume, UNKNOWN_LIFETIME, ({ hasCode }) => hasCode)).hasCode;
+
+/** Scans breadth-first, so that an early stop misses only the deepest files, which mostly are those of libraries. */
+async function gatherEvidence(
+  { folder, target }: ScannedVolume,
+  lifetime: ContainerLifetime,
+  shouldStop: (evidence: ContentEvidence) => boolean,
+): Promise<ContentEvidence> {
   const evidence = new ContentEvidence(lifetime);
   const folders: TreePath[] = ['.'];
   for (const parent of folders) {
     for (const name of (await readdir(toAbsolutePath(folder, parent), 'latin1').catch(ignoreVanished)) ?? []) {
-      if (shouldStop()) return evidence.classify();
+      if (shouldStop(evidence)) return evidence;
       const path = `${parent}/${name}`;
       const stats = await lstat(toAbsolutePath(folder, path)).catch(ignoreVanished);
       if (stats?.isDirectory()) folders.push(path);
@@ -50,7 +59,7 @@ export async function scanContent(
       evidence.add(target + path.slice(1), stats, isDatabase);
     }
   }
-  return evidence.classify();
+  return evidence;
 }
 
 /** SQLite may write only to the log beside a database that the image has brought. */
@@ -79,6 +88,10 @@ class ContentEvidence {
     this.#lifetime = lifetime;
   }
 
+  get hasCode(): boolean {
+    return this.#lastCodeTime > -Infinity;
+  }
+
   /** `path` is that in the container. */
   add(path: string, stats: Stats, isDatabase: boolean): void {
     const isWritten = isWrittenFile(stats, this.#lifetime);
@@ -94,7 +107,7 @@ class ContentEvidence {
   }
 
   classify(): AnonymousContent | undefined {
-    const hasCode = this.#lastCodeTime > -Infinity;
+    const { hasCode } = this;
     // A copy of the code that keeps its times may bring a database along, which has no data until it is modified.
     if (hasCode && this.#lastDatabaseTime >= this.#lifetime.createdAt) return 'store_with_code';
     if (!hasCode && this.#lastDatabaseTime > -Infinity) return 'store';

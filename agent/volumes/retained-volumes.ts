@@ -27,6 +27,7 @@ import type { Task } from '../../proto/types.js';
 import { AnonymousWriteWatcher, createAnonymousVolumeProbe, type AnonymousWatchTarget } from './anonymous-watch.js';
 import type { VolumeEngine } from './engine.js';
 import { hasMark } from './marks.js';
+import { listCachesOfReplacedImage } from './replaced-image.js';
 import { inspectTaskVolumes } from './task-volumes.js';
 import { ignoreVanished } from './tree.js';
 import { measureWrites } from './written.js';
@@ -38,11 +39,14 @@ import { measureWrites } from './written.js';
 const SWEEP_INTERVAL: Millis = 300_000;
 
 export interface VolumeRetainerOptions {
-  engine: Pick<VolumeEngine, 'listLocalVolumes' | 'removeUnused'> & { client: Pick<VolumeEngine['client'], 'find'> };
+  engine: Pick<VolumeEngine, 'listLocalVolumes' | 'removeUnused'> & { client: Pick<VolumeEngine['client'], 'find' | 'get'> };
   disk: (folder: string) => DiskSpace;
   clock: Clock;
   log: Log;
 }
+
+/** What tasks need of the retainer. */
+export type TaskVolumeRetainer = Pick<VolumeRetainer, 'withRetention' | 'watchWrites' | 'listCachesOfReplacedImage'>;
 
 export interface RetainedVolumeInfo extends RetainedVolume {
   name: string;
@@ -69,6 +73,10 @@ export class VolumeRetainer {
   watchWrites(target: AnonymousWatchTarget): AnonymousWriteWatcher {
     const { engine, clock, log } = this.#options;
     return new AnonymousWriteWatcher({ probe: createAnonymousVolumeProbe(engine.client), clock, log }, target);
+  }
+
+  listCachesOfReplacedImage(containerId: string, task: Task): Promise<string[]> {
+    return listCachesOfReplacedImage(this.#options.engine.client, containerId, task);
   }
 
   /**

@@ -56,6 +56,10 @@ export const volumeErrors = {
     'the volume {name} has {present} on this node, but the service asks for {wanted}. {remedy}',
     'FAILED_PRECONDITION',
   ),
+  VOLUME_HIDES_IMAGE: defineError(
+    '{image} is another image now, and the anonymous volume at {target} would hide its files. That volume also has data, so mount a named volume at the folder with the data, or give the new image another tag',
+    'FAILED_PRECONDITION',
+  ),
   SQLITE_LOG_UNRECOVERED: defineError(
     'the SQLite file {path} can be used once the node has written the log of an ended task into it: {why}',
     'UNAVAILABLE',

@@ -17,6 +17,7 @@ import { clusterWith } from '../data/postgres-stack.js';
 import { folder } from '../folder.js';
 import { hostOf } from '../probe.js';
 import { Vault } from '../sets/vault.js';
+import { assertRedisKeepsSnapshot, BlogRig } from './code-in-volumes.js';
 import { assertSqliteKeepsCommits } from './lone-sqlite-file.js';
 
 const QUICK = { update_config: { monitor: '100ms' }, restart_policy: { delay: '100ms' } };
@@ -127,4 +128,10 @@ test('a slot keeps what its tasks write to anonymous volumes', async (t) => {
   await chapter('a SQLite file that is mounted without its log keeps its commits', () =>
     assertSqliteKeepsCommits(cluster),
   );
+
+  const blog = new BlogRig(cluster, write);
+  await chapter('a cache outlasts a restart, and hides the code of no new image', () => blog.assertNewCodeServes());
+  await chapter('uploads make a new image ask, and a drain leaves and names them', () => blog.assertDrainLeavesUploads());
+  await chapter('a database beside code makes a new image ask, and is back after a rollback', () => blog.assertDatabaseBesideCodeAsks());
+  await chapter('Redis keeps its snapshot through an update', () => assertRedisKeepsSnapshot(cluster));
 });

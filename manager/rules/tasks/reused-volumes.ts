@@ -31,7 +31,7 @@ export function findReusedVolumes(
   const { written_anonymous_volumes: reported } = last.status;
   const volumes = [
     ...reported,
-    ...last.reused_volumes.filter(({ name }) => !reported.some((each) => each.name === name)),
+    ...last.reused_volumes.filter(({ target }) => !reported.some((each) => each.target === target)),
   ];
   if (volumes.length === 0 || getClusterLevel(view) < ANONYMOUS_CONTENT_LEVEL) return undefined;
   const { spec } = service;

@@ -50,6 +50,8 @@ export function createVolumeRetainer(storage: Storage, deps: { clock: Clock; log
   };
   return {
     watchWrites: (target) => new AnonymousWriteWatcher({ ...deps, probe }, target),
+    // No tag leads to another image in this engine.
+    listCachesOfReplacedImage: () => Promise.resolve([]),
     withRetention: (id, task, remove) => {
       const isKept = ({ name }: { name: string }): boolean =>
         Boolean(task?.anonymous_volumes.some((volume) => volume.name === name)) ||
