@@ -184,13 +184,18 @@ export class TaskEffectExecutor {
     );
     if (!created) return;
     // Only the container shows which image its name has led to.
-    const outdated = await keptVolumes?.listCachesOfReplacedImage(created.container.id, task).catch(async (error: unknown) => {
-      await engine.removeContainer(created.container.id);
-      throw error;
-    });
+    const outdated = await keptVolumes
+      ?.listCachesOfReplacedImage(created.container.id, task)
+      .catch(async (error: unknown) => {
+        await engine.removeContainer(created.container.id);
+        throw error;
+      });
     if (outdated?.length) {
       await engine.removeContainer(created.container.id);
-      return this.#create({ ...task, reused_volumes: task.reused_volumes.filter(({ name }) => !outdated.includes(name)) });
+      return this.#create({
+        ...task,
+        reused_volumes: task.reused_volumes.filter(({ name }) => !outdated.includes(name)),
+      });
     }
     this.#runner.onCreated(created);
     await preparer.markVolumes(task);

@@ -6,14 +6,8 @@ import type { Clock } from '../../lib/clock.js';
 import { getErrorMessage } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
-import {
-  isAlwaysStore,
-  isAnonymousStore,
-  mayHaveOnlySnapshot,
-  resolveContent,
-  selectMoreValuable,
-  type AnonymousContent,
-} from '../../model/volume/anonymous-content.js';
+import { isAnonymousStore, selectMoreValuable, type AnonymousContent } from '../../model/volume/anonymous-content.js';
+import { isAlwaysStore, mayHaveOnlySnapshot, resolveContent } from '../../model/volume/anonymous-paths.js';
 import { normalizeMountTarget } from '../../model/volume/anonymous.js';
 import type { AnonymousMount } from '../../proto/gen/swarm/v1/AnonymousMount.js';
 import type { ContainerSpec, Task } from '../../proto/types.js';

@@ -39,7 +39,9 @@ import { measureWrites } from './written.js';
 const SWEEP_INTERVAL: Millis = 300_000;
 
 export interface VolumeRetainerOptions {
-  engine: Pick<VolumeEngine, 'listLocalVolumes' | 'removeUnused'> & { client: Pick<VolumeEngine['client'], 'find' | 'get'> };
+  engine: Pick<VolumeEngine, 'listLocalVolumes' | 'removeUnused'> & {
+    client: Pick<VolumeEngine['client'], 'find' | 'get'>;
+  };
   disk: (folder: string) => DiskSpace;
   clock: Clock;
   log: Log;

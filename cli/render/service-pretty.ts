@@ -25,7 +25,7 @@ import { formatVolumePolicies } from './volume-policy.js';
 import { isInCanaryTrial } from '../../model/service/canary.js';
 import { getPublishedPorts } from '../../model/network/needs.js';
 import { listRoutePorts } from '../../model/route/ports.js';
-import { keepsAnonymousVolume } from '../../model/volume/anonymous.js';
+import { isKeptForNextTask } from '../../model/volume/anonymous.js';
 import { resolveSharing } from '../../model/volume/binding.js';
 import { formatRoute } from '../../model/route/syntax.js';
 
@@ -85,7 +85,7 @@ function formatLabels(labels: Readonly<Record<string, string>>): string[] {
 function formatAnonymousVolumes(spec: ServiceSpec, volumes: readonly Volume[]): string[] {
   const kept = volumes
     .flatMap(({ name, anonymous }) => (anonymous?.service === spec.name ? { ...anonymous, name } : []))
-    .filter(({ target }) => keepsAnonymousVolume(spec, target))
+    .filter((owner) => isKeptForNextTask(spec, owner))
     .sort((a, b) => a.slot - b.slot || a.target.localeCompare(b.target));
   const lines = kept.map(({ slot, target, name }) => ` ${spec.name}${slot > 0 ? `.${slot}` : ''} ${target}:\t${name}`);
   return lines.length > 0 ? ['Anonymous Volumes:', ...lines] : [];

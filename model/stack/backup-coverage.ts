@@ -10,7 +10,7 @@ import { classifyStorage, findHostFolder } from '../directories/storage.js';
 import { isUserPath, mayHaveData } from '../host-paths/binds.js';
 import { COPY_LABEL, STACK_LABEL } from '../labels.js';
 import { isReproducibleVolume } from '../project/mounts.js';
-import { keepsAnonymousVolume, isCacheVolume } from '../volume/anonymous.js';
+import { isKeptForNextTask, isCacheVolume } from '../volume/anonymous.js';
 import { findMountedFolder, listEnclosingRecordNames } from '../volume/host-folder.js';
 import { UNTRACKED_REASONS, findUntrackedReason } from '../volume/policy.js';
 import { isExcludedTarget, ADD_STACK_BACKUP_ADVICE, buildInheritedPolicy, resolveStackBackup } from './backup.js';
@@ -91,7 +91,7 @@ export function listStackData(
 /** Returns the anonymous volumes that the service's slots keep, as if it mounted them by their names. */
 const listKeptMounts = (spec: ServiceSpec, records: readonly Volume[] = []): Mount[] =>
   records.flatMap(({ name, anonymous }) =>
-    anonymous && keepsAnonymousVolume(spec, anonymous.target)
+    anonymous && isKeptForNextTask(spec, anonymous)
       ? makeMount({ type: 'volume', source: name, target: anonymous.target })
       : [],
   );

@@ -14,11 +14,9 @@
  * A volume whose node has not reported its content counts as a store.
  */
 import type { AnonymousMount } from '../../proto/gen/swarm/v1/AnonymousMount.js';
-import type { ContainerSpec, OnLoss } from '../../proto/types.js';
-import { isStorePath } from '../directories/stores.js';
+import type { AnonymousOwner } from '../../proto/gen/swarm/v1/AnonymousOwner.js';
+import type { OnLoss, TaskSpec } from '../../proto/types.js';
 import { getImageDigest } from '../image/reference.js';
-import { findShadowedMount } from './shadows.js';
-import { findMemoryStore } from './write-gaps.js';
 
 export type AnonymousContent = NonNullable<AnonymousMount['content']>;
 type Classified = Pick<AnonymousMount, 'content'>;
@@ -46,23 +44,9 @@ export const getAnonymousOnLoss = (volume: Classified): OnLoss => (isAnonymousSt
 export const keepsUnderNewImage = ({ content = 'store' }: Classified): boolean =>
   content === 'store' || content === 'snapshot';
 
-/** Whether this is Redis, and its command does not turn on the append-only file. */
-export const mayHaveOnlySnapshot = (container: ContainerSpec, target: string): boolean =>
-  findMemoryStore(container, target)?.isRedis === true;
-
-/** Whether any write makes the volume a store. */
-export const isAlwaysStore = (container: ContainerSpec, target: string): boolean =>
-  isStorePath(container, target) && !mayHaveOnlySnapshot(container, target);
-
-/**
- * Applies the specification to what a node has found in a written volume. Files below the mount of a named volume are
- * what the user has named as data.
- */
-export function resolveContent(container: ContainerSpec, target: string, found: AnonymousContent): AnonymousContent {
-  if (isAlwaysStore(container, target)) return 'store';
-  return found === 'files' && findShadowedMount(container.mounts, target) ? 'store' : found;
-}
-
 /** Whether two references name the same image. Without digests, only the names can be compared. */
 export const isSameImage = (a: string, b: string): boolean =>
   a === b || (getImageDigest(a) !== '' && getImageDigest(a) === getImageDigest(b));
+
+export const suitsImage = (owner: AnonymousOwner, { container_spec: { image } }: TaskSpec): boolean =>
+  keepsUnderNewImage(owner) || owner.image === undefined || isSameImage(owner.image, image);

@@ -6,11 +6,13 @@ import type { Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { makeMount } from '../../proto/blank.js';
 import type { AnonymousMount } from '../../proto/gen/swarm/v1/AnonymousMount.js';
+import type { AnonymousOwner } from '../../proto/gen/swarm/v1/AnonymousOwner.js';
 import type { Mount, ServiceSpec, TaskSpec } from '../../proto/types.js';
 import { classifyStorage } from '../directories/storage.js';
 import { ARCHIVE_LABEL, CACHE_LABEL, STANDBY_LABEL } from '../labels.js';
 import { formatSetting } from '../service/label-settings.js';
 import { isJob } from '../service/mode.js';
+import { suitsImage } from './anonymous-content.js';
 import type { MountingTask } from './names.js';
 
 type Labels = Readonly<Record<string, string>>;
@@ -47,6 +49,10 @@ export const wantsAnonymousData = (spec: ServiceSpec, target: string): boolean =
 /** Whether the next task of a slot gets the volume that the slot has at this path. */
 export const keepsAnonymousVolume = (spec: ServiceSpec, target: string): boolean =>
   wantsAnonymousData(spec, target) && allowsAnonymousVolume(spec.task_template, target);
+
+/** Whether the next task of the record's slot gets this volume, rather than a new one or that of another record. */
+export const isKeptForNextTask = (spec: ServiceSpec, owner: AnonymousOwner): boolean =>
+  !owner.is_left && suitsImage(owner, spec.task_template) && keepsAnonymousVolume(spec, owner.target);
 
 /** Returns the task with the mounts that its container gets. */
 export function withKeptVolumes<Mounting extends MountingTask>(task: Mounting): Mounting {

@@ -131,7 +131,11 @@ test('a slot keeps what its tasks write to anonymous volumes', async (t) => {
 
   const blog = new BlogRig(cluster, write);
   await chapter('a cache outlasts a restart, and hides the code of no new image', () => blog.assertNewCodeServes());
-  await chapter('uploads make a new image ask, and a drain leaves and names them', () => blog.assertDrainLeavesUploads());
-  await chapter('a database beside code makes a new image ask, and is back after a rollback', () => blog.assertDatabaseBesideCodeAsks());
+  await chapter('uploads make a new image ask, and a drain leaves and names them', () =>
+    blog.assertDrainLeavesUploads(),
+  );
+  await chapter('a database beside code makes a new image ask, and is back after a rollback', () =>
+    blog.assertDatabaseBesideCodeAsks(),
+  );
   await chapter('Redis keeps its snapshot through an update', () => assertRedisKeepsSnapshot(cluster));
 });

@@ -21,7 +21,10 @@ export class BlogRig {
   }
 
   async #build(tag: string, code: string): Promise<void> {
-    const files = [...['var', 'var/www', 'var/www/html'].map((path) => folder(path)), text(`${WWW.slice(1)}/index.php`, code)];
+    const files = [
+      ...['var', 'var/www', 'var/www/html'].map((path) => folder(path)),
+      text(`${WWW.slice(1)}/index.php`, code),
+    ];
     const layers = [await layerOf(await base()), await layerOf(files)];
     await loadImage(this.#cluster.lab, { name: `blog:${tag}`, config: { Volumes: { [WWW]: {}, '/tmp': {} } }, layers });
   }
@@ -67,7 +70,10 @@ export class BlogRig {
   async assertDrainLeavesUploads(): Promise<void> {
     const cluster = this.#cluster;
     await this.#run('mkdir uploads; echo precious >uploads/a.jpg');
-    await assert.rejects(this.#deploy('1'), /anonymous volume at \/var\/www\/html.* such as uploads.*--accept anonymous-data/s);
+    await assert.rejects(
+      this.#deploy('1'),
+      /anonymous volume at \/var\/www\/html.* such as uploads.*--accept anonymous-data/s,
+    );
     await this.#waitForReport('files');
     await this.#build('2', 'rebuilt again\n');
     await cluster.until('its slot keeps the volume', () => this.#getTask().anonymous_volumes.length > 0);

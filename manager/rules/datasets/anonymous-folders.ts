@@ -11,7 +11,7 @@ import { recognizeContainerServer } from '../../../model/directories/servers.js'
 import { listSlotMounts, type TrackedMount } from '../../../model/directories/write-records.js';
 import { readStackLabel } from '../../../model/labels.js';
 import { isSameTaskTemplate } from '../../../model/revision/version.js';
-import { keepsAnonymousVolume, withKeptVolumes } from '../../../model/volume/anonymous.js';
+import { isKeptForNextTask, withKeptVolumes } from '../../../model/volume/anonymous.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import { hasLocalData } from '../../../model/warnings/volume-context.js';
 import { makeDatasetUse } from '../../../proto/blank.js';
@@ -43,7 +43,7 @@ export function findLeftAnonymousFolders(view: StoreView, spec: ServiceSpec): Le
 }
 
 function locateVolume(spec: ServiceSpec, { name, anonymous }: Volume): TrackedMount | undefined {
-  if (!anonymous || !keepsAnonymousVolume(spec, anonymous.target)) return undefined;
+  if (!anonymous || !isKeptForNextTask(spec, anonymous)) return undefined;
   const task = { ...buildFirstSlotTask(spec), anonymous_volumes: [{ name, target: anonymous.target }] };
   return listSlotMounts(withKeptVolumes(task)).find(({ volume }) => volume === name);
 }

@@ -32,7 +32,7 @@ import { NO_ERROR, type TaskError } from '../../../model/reasons.js';
 import { hasMounts } from '../../../model/service/local-volumes.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
 import { isDesiredToRun, occupiesNode } from '../../../model/task/state.js';
-import { keepsAnonymousVolume, withKeptVolumes } from '../../../model/volume/anonymous.js';
+import { isKeptForNextTask, withKeptVolumes } from '../../../model/volume/anonymous.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import type { Node, Service, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
@@ -307,7 +307,7 @@ const serviceWorkloadCache = new WeakMap<Service, Workload>();
 
 function getServiceWorkload(service: Service, view: StoreView): Workload {
   const anonymous_volumes = [...view.volumes.byOwner(service.spec.name)].flatMap(({ name, anonymous }) =>
-    anonymous && keepsAnonymousVolume(service.spec, anonymous.target) ? { name, target: anonymous.target } : [],
+    anonymous && isKeptForNextTask(service.spec, anonymous) ? { name, target: anonymous.target } : [],
   );
   const describe = (): Workload =>
     toWorkload(withKeptVolumes({ ...buildFirstSlotTask(service.spec, service.id), anonymous_volumes }), service);

@@ -5,12 +5,7 @@
  */
 import { isSchedulable } from '../../../model/node/schedulable.js';
 import { isDesiredToRun, isTerminal } from '../../../model/task/state.js';
-import {
-  isAnonymousStore,
-  isSameImage,
-  keepsUnderNewImage,
-  mayBeData,
-} from '../../../model/volume/anonymous-content.js';
+import { isAnonymousStore, mayBeData, suitsImage } from '../../../model/volume/anonymous-content.js';
 import { allowsAnonymousVolume, keepsAnonymousVolume, wantsAnonymousData } from '../../../model/volume/anonymous.js';
 import type { AnonymousMount } from '../../../proto/gen/swarm/v1/AnonymousMount.js';
 import type { AnonymousOwner } from '../../../proto/gen/swarm/v1/AnonymousOwner.js';
@@ -27,9 +22,6 @@ const listSlotRecords = (view: StoreView, service: string, { slot = 0, node_id }
       (volume): volume is SlotRecord => volume.anonymous?.slot === slot && (slot !== 0 || volume.node_id === node_id),
     )
     .filter(({ anonymous }) => mayBeData(anonymous) && !anonymous.is_left);
-
-export const suitsImage = (owner: AnonymousOwner, { container_spec: { image } }: TaskSpec): boolean =>
-  keepsUnderNewImage(owner) || owner.image === undefined || isSameImage(owner.image, image);
 
 /**
  * Returns the records of the slot's volumes for a task with this template, by their paths. A rollback thus returns to
@@ -86,11 +78,16 @@ export const lacksAnonymousVolume = (task: Task, spec: ServiceSpec, view: StoreV
 /** Returns the records of the volumes without which the task has taken over its slot. No later task returns to them. */
 export function listLeftRecords(view: StoreView, spec: ServiceSpec, task: Task, slotTasks: readonly Task[]): Volume[] {
   if (task.canary || task.desired_state !== 'running' || task.status.state !== 'running') return [];
-  const isInUse = (name: string): boolean => slotTasks.some((each) => isDesiredToRun(each) && hasVolume(each, name));
+  // The last scan of a task that is still stopping may find a database.
+  const isInUse = (name: string): boolean =>
+    slotTasks.some((each) => mayStillWrite(view, each) && hasVolume(each, name));
   return listLackingRecords(view, spec, task)
     .filter((record) => !isWorthRestart(view, task, record) && !isInUse(record.name))
     .map((record) => ({ ...record, anonymous: { ...record.anonymous, is_left: true } }));
 }
+
+const mayStillWrite = (view: StoreView, task: Task): boolean =>
+  !isTerminal(task.status.state) && (isDesiredToRun(task) || view.nodes.get(task.node_id)?.status.state !== 'down');
 
 const hasVolume = ({ anonymous_volumes }: Task, name: string): boolean =>
   anonymous_volumes.some((volume) => volume.name === name);
@@ -191,8 +188,7 @@ function listDataHolders(view: StoreView, slotTasks: readonly Task[]): Task[] {
   const mayHaveWritten = (task: Task): boolean =>
     task.running_since !== '' || task.status.state === 'starting' || hasReportedVolumes(task);
   const started = slotTasks.filter((task) => !task.canary && !task.prepared_ahead && mayHaveWritten(task));
-  const isUp = ({ node_id }: Task): boolean => view.nodes.get(node_id)?.status.state !== 'down';
-  const current = started.find((task) => !isTerminal(task.status.state) && (isDesiredToRun(task) || isUp(task)));
+  const current = started.find((task) => mayStillWrite(view, task));
   const earlier = current ? started.slice(0, started.indexOf(current)) : started;
   const previous = earlier.reduce<Task | undefined>((a, b) => (a && a.updated_at > b.updated_at ? a : b), undefined);
   return [current, previous].flatMap((task) => (task && view.nodes.get(task.node_id) ? task : []));

@@ -1,9 +1,11 @@
 /** Only a store holds a task. Other anonymous volumes are kept for the same image on the same node. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { describeDowntimes } from '../../../model/disruption/format.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import type { AnonymousContent } from '../../../model/volume/anonymous-content.js';
 import type { Task, TaskState } from '../../../proto/types.js';
+import { predictDowntime } from '../../rules/disruption/downtime.js';
 import { listRestoredOwners } from '../../rules/tasks/anonymous-volumes.js';
 import { buildVolumeUpdate } from '../../rules/volumes/operation.js';
 import { buildTestHealth } from '../../testing/health.js';
@@ -187,6 +189,30 @@ test('anonymous volumes: a database that appears later holds the task, and statu
     assert.deepEqual([c.task('web').node_id || 'h1', c.view.tasks.get(id)?.desired_state], ['h1', 'running']);
     assert.match(listTroubles(c).join(), /the anonymous volume at \/app is on node h1.*x-cache-volumes: \[\/app\]/);
   }
+});
+
+test('anonymous volumes: a database that is found only at the end of a drained task is not left behind', async () => {
+  const c = await start('files');
+  const task = c.task('web');
+  c.stops = ({ id }) => id !== task.id;
+  await drain(c);
+  c.stops = () => true;
+  await report(c, 'store', { task, state: 'shutdown' });
+  assert.equal(c.shown('web'), 'pending: awaits_volume');
+});
+
+test('anonymous volumes: a store waits for its lost host, and status names the path and the key', async () => {
+  const c = await start('store');
+  await c.setDown('h1');
+  await c.settle(3600_000);
+  assert.equal(c.shown('web'), 'running on h1: awaits_volume');
+  assert.match(listTroubles(c).join(), /\/app.*x-cache-volumes: \[\/app\]/);
+});
+
+test('anonymous volumes: the plan names the path and the key of a store that overrides start-first', async () => {
+  const c = await start('store', START_FIRST);
+  const downtimes = predictDowntime(c.view, c.view.services.byName('web')!, 'update', [c.task('web')]);
+  assert.match(describeDowntimes(downtimes).join(), /the anonymous volume at \/app.*x-cache-volumes: \[\/app\]/);
 });
 
 test('anonymous volumes: a slot that keeps crashing gives up its cache', async () => {

@@ -15,6 +15,7 @@ import {
   allowsAnonymousVolume,
   formatCacheAdvice,
   isCacheVolume,
+  isKeptForNextTask,
   keepsAnonymousVolume,
   normalizeMountTarget,
   RETENTION_DAYS_TEXT,
@@ -23,15 +24,13 @@ import {
   isSameImage,
   keepsUnderNewImage,
   mayBeData,
-  mayHaveOnlySnapshot,
-  resolveContent,
   selectMoreValuable,
 } from '../../../model/volume/anonymous-content.js';
+import { mayHaveOnlySnapshot, resolveContent } from '../../../model/volume/anonymous-paths.js';
 import { hasLocalData, listAllowedNodes, mayHaveBeenFilled } from '../../../model/warnings/volume-context.js';
 import type { AnonymousVolume } from '../../../proto/gen/swarm/v1/AnonymousVolume.js';
 import { isSameMessage } from '../../../proto/objects.js';
 import type { ServiceSpec, Volume } from '../../../proto/types.js';
-import { suitsImage } from '../../rules/tasks/anonymous-volumes.js';
 import { withStoredIds } from '../../rules/validate/against-stored.js';
 import type { StoreView } from '../../store/types.js';
 import type { QuestionRule } from './context.js';
@@ -170,8 +169,7 @@ function listKeptVolumes(view: StoreView, { spec, former }: Replacement): Writte
   return [...view.volumes.byOwner(former.name)].filter(hasLocalData).flatMap(({ name, node_id, anonymous }) => {
     const target = anonymous?.target ?? '';
     const isInUse = tasks.some(({ anonymous_volumes }) => anonymous_volumes.some((each) => each.name === name));
-    const isForNextTask = anonymous && !anonymous.is_left && suitsImage(anonymous, former.task_template);
-    const isKept = tasks.length > 0 ? isInUse : isForNextTask && keepsAnonymousVolume(former, target);
+    const isKept = tasks.length > 0 ? isInUse : anonymous && isKeptForNextTask(former, anonymous);
     return isKept && !isCacheVolume(spec, target) && !isCopied(target)
       ? { name, node_id, target, written_bytes: 0, ...(anonymous?.content && { content: anonymous.content }) }
       : [];

@@ -1,7 +1,7 @@
 /** Asks before replicas are added to a service whose only replica has a store in an anonymous volume. */
 import { createQuestion } from '../../../model/questions/question.js';
 import { isAnonymousStore } from '../../../model/volume/anonymous-content.js';
-import { formatCacheAdvice, keepsAnonymousVolume } from '../../../model/volume/anonymous.js';
+import { formatCacheAdvice, isKeptForNextTask } from '../../../model/volume/anonymous.js';
 import { mayRunSeveralReplicas } from '../../../model/volume/binding.js';
 import type { QuestionRule } from './context.js';
 
@@ -10,7 +10,7 @@ export const findSplitAnonymousStores: QuestionRule = ({ services, isRollback },
     if (isRollback || !before || mayRunSeveralReplicas(before) || !mayRunSeveralReplicas(spec)) return [];
     const stores = [...view.volumes.byOwner(spec.name)]
       .flatMap(({ anonymous }) => anonymous ?? [])
-      .filter((owner) => isAnonymousStore(owner) && keepsAnonymousVolume(spec, owner.target));
+      .filter((owner) => isAnonymousStore(owner) && isKeptForNextTask(spec, owner));
     // If several slots have one, the service has had several replicas, and each gets its own again.
     const unsplit = [...Map.groupBy(stores, ({ target }) => target)].filter(
       ([, owners]) => new Set(owners.map(({ slot }) => slot)).size === 1,
