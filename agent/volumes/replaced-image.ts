@@ -2,13 +2,12 @@
  * A tag without a digest may lead to another image than before, as after `docker build` on the node. The managers cannot
  * tell, and give the task its slot's anonymous volumes, which then hide the new image's files.
  */
-import type { EngineClient } from '../../engine/client.js';
-import type { ListedContainer } from '../../engine/own-containers.js';
 import { swarmError } from '../../lib/errors.js';
 import { getImageDigest } from '../../model/image/reference.js';
 import { keepsUnderNewImage } from '../../model/volume/anonymous-content.js';
 import type { Task } from '../../proto/types.js';
 import { containsCode } from './anonymous-content.js';
+import type { VolumeEngine } from './engine.js';
 import { inspectTaskVolumes } from './task-volumes.js';
 
 /**
@@ -17,7 +16,7 @@ import { inspectTaskVolumes } from './task-volumes.js';
  * none.
  */
 export async function listCachesOfReplacedImage(
-  engine: Pick<EngineClient, 'get' | 'find'>,
+  engine: Pick<VolumeEngine, 'listContainers'> & { client: Pick<VolumeEngine['client'], 'find'> },
   containerId: string,
   { spec, anonymous_volumes, reused_volumes }: Pick<Task, 'spec' | 'anonymous_volumes' | 'reused_volumes'>,
 ): Promise<string[]> {
@@ -26,12 +25,14 @@ export async function listCachesOfReplacedImage(
   const caches: string[] = [];
   for (const volume of [...anonymous_volumes, ...reused_volumes].filter((each) => !keepsUnderNewImage(each))) {
     const { name, target, content } = volume;
-    const users = await engine.get<ListedContainer[]>('/containers/json', { all: true, filters: { volume: [name] } });
+    const users = await engine.listContainers({ volume: name }, true);
     const imageId = users.find(({ Id }) => Id === containerId)?.ImageID;
     const others = users.filter(({ ImageID }) => ImageID !== imageId);
     if (content === 'cache' && others.length > 0) caches.push(name);
     else if (others.some(({ State }) => State === 'running')) {
-      const mounted = (await inspectTaskVolumes(engine, containerId))?.adopted.find((each) => each.name === name);
+      const mounted = (await inspectTaskVolumes(engine.client, containerId))?.adopted.find(
+        (each) => each.name === name,
+      );
       if (mounted && (await containsCode(mounted))) throw swarmError('VOLUME_HIDES_IMAGE', { image, target });
     }
   }

@@ -36,9 +36,9 @@ async function node(t: TestContext) {
   const removeVolume = (name: string): void => rmSync(join(root, name), { recursive: true, force: true });
   let container: object | undefined;
   let made = 0;
-  const answer = <Answer>() => Promise.resolve(container as Answer);
   const engine = {
-    client: { find: answer, get: answer },
+    client: { find: <Answer>() => Promise.resolve(container as Answer) },
+    listContainers: () => Promise.resolve([]),
     listLocalVolumes: () =>
       Promise.resolve(
         names().map((Name) => ({ Name, Mountpoint: folderOf(Name), Driver: 'local', Labels: null, Options: null })),

@@ -39,8 +39,8 @@ import { measureWrites } from './written.js';
 const SWEEP_INTERVAL: Millis = 300_000;
 
 export interface VolumeRetainerOptions {
-  engine: Pick<VolumeEngine, 'listLocalVolumes' | 'removeUnused'> & {
-    client: Pick<VolumeEngine['client'], 'find' | 'get'>;
+  engine: Pick<VolumeEngine, 'listLocalVolumes' | 'listContainers' | 'removeUnused'> & {
+    client: Pick<VolumeEngine['client'], 'find'>;
   };
   disk: (folder: string) => DiskSpace;
   clock: Clock;
@@ -78,7 +78,7 @@ export class VolumeRetainer {
   }
 
   listCachesOfReplacedImage(containerId: string, task: Task): Promise<string[]> {
-    return listCachesOfReplacedImage(this.#options.engine.client, containerId, task);
+    return listCachesOfReplacedImage(this.#options.engine, containerId, task);
   }
 
   /**

@@ -9,7 +9,7 @@ import type { Cluster } from '../cluster.js';
 import { hostOf } from '../probe.js';
 
 const WWW = '/var/www/html';
-const SCRIPT = `mkdir -p ${WWW}/cache; echo x >>${WWW}/cache/page; echo 1 >/tmp/app.pid; exec sleep 1000000`;
+const SCRIPT = `mkdir -p ${WWW}/cache; echo x >>${WWW}/cache/page; echo 1 >/tmp/app.pid; touch /started; exec sleep 1000000`;
 
 export class BlogRig {
   readonly #cluster: Cluster;
@@ -39,7 +39,7 @@ export class BlogRig {
   }
   /** Returns the code, and a line for each task that has had the volume. */
   #read(): Promise<string> {
-    return until('the task has written its page', () => this.#run('cat index.php cache/page').catch(() => undefined));
+    return this.#run('until [ -e /started ]; do sleep 0.1; done; cat index.php cache/page');
   }
   #restart(): Promise<string> {
     return this.#cluster.swarm('service', 'update', '--force', 'blog_web');
@@ -107,8 +107,11 @@ export class BlogRig {
 }
 
 export async function assertRedisKeepsSnapshot(cluster: Cluster): Promise<void> {
-  const call = (...command: string[]): Promise<string> =>
-    until('Redis answers', () => cluster.swarm('exec', 'sessions', 'redis-cli', ...command).catch(() => undefined));
+  const call = async (...command: string[]): Promise<string> => {
+    const cli = ['exec', 'sessions', 'redis-cli'];
+    await until('Redis answers', async () => (await cluster.trySwarm(...cli, 'ping')).stdout.includes('PONG'));
+    return cluster.swarm(...cli, ...command);
+  };
   await cluster.swarm('service', 'create', '--name', 'sessions', '--update-monitor', '100ms', 'redis:7');
   await call('set', 'basket', 'full');
   await cluster.until('its node reports the volume', () =>
