@@ -80,11 +80,13 @@ test("Docker's clients remove a label that a user wrote, and that of a key only 
   assert.deepEqual(listLabels(), ['swarm.cache-volumes']);
 });
 
-test('a service without the record of its derived labels gets it only with a real change', async (t) => {
+test('a service without the record of its derived labels gets it only with a new version', async (t) => {
   const { deploy, run, web } = await startSwarm(t);
   await deploy(createFile({ 'x-exec': false }));
   await run(`swarm service update -d --no-resolve-image --label-rm ${DERIVED_LABELS_LABEL} shop_web`);
   assert.doesNotMatch(await deploy(createFile({ 'x-exec': false })), /Updating/);
+  await deploy(createFile({ 'x-exec': false }, { 'x-on-loss': 'wait' }));
+  assert.ok(!(DERIVED_LABELS_LABEL in web().spec.labels), 'a policy makes no new version');
   await deploy(createFile({ 'x-exec': false, environment: { A: '1' } }));
   assert.equal(web().spec.labels[DERIVED_LABELS_LABEL], 'swarm.exec');
 });

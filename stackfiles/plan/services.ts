@@ -13,6 +13,7 @@ import { makeServiceSpec, isSameMessage } from '../../proto/objects.js';
 import { mapSecrets } from '../../model/route/secrets.js';
 import { isNewRun, getServiceMode } from '../../model/service/mode.js';
 import { normalizeTaskSpec } from '../../model/task/normalize-spec.js';
+import { differsOnlyInPolicies } from '../../model/volume/policy.js';
 import type { Network, Platform, Service, ServiceSpec } from '../../proto/types.js';
 import { STACK_IMAGE_LABEL, STACK_LABEL } from '../convert/convert.js';
 import { sortDependentsFirst } from '../../model/stack/dependency-order.js';
@@ -100,11 +101,12 @@ function keepDependencies(wanted: ServiceSpec, { spec: live }: Service, linked: 
   return isSameMessage(normalizeSpec(unlinked), normalizeSpec(live)) ? unlinked : wanted;
 }
 
-/** A service that lacks the record of its derived labels gets it with its next real change, since any change runs a job. */
+/** A service that lacks the record of its derived labels gets it with its next version, since it would run a job again. */
 function postponeLabelRecord(wanted: ServiceSpec, { spec: live }: Service): ServiceSpec {
   const { [DERIVED_LABELS_LABEL]: record, ...labels } = wanted.labels;
   if (record === undefined || DERIVED_LABELS_LABEL in live.labels) return wanted;
-  return isSameMessage(normalizeSpec({ ...wanted, labels }), normalizeSpec(live)) ? { ...wanted, labels } : wanted;
+  const [before, after] = [normalizeSpec(live), normalizeSpec({ ...wanted, labels })];
+  return isSameMessage(before, after) || differsOnlyInPolicies(before, after) ? { ...wanted, labels } : wanted;
 }
 
 /** Makes a failed migration run again, since its dependents would otherwise wait forever. */
