@@ -61,8 +61,8 @@ export interface LocalNodeInfo {
 }
 
 /**
- * Returns the node's description. Managers of feature level 23 call only nodes that set `tunnels`. `feature_level` is a
- * number that tells the managers which options this version supports.
+ * Returns the node's description. `feature_level` is a number that tells the managers which options this
+ * version supports.
  */
 export function describeNode(info: EngineInfo, local: LocalNodeInfo): NodeDescription {
   const { networks, encryption } = local.problems;
@@ -92,7 +92,6 @@ export function describeNode(info: EngineInfo, local: LocalNodeInfo): NodeDescri
     faults: (local.faults ?? []).slice(0, limits.node_faults_max).map(truncateFault),
     tls_info: local.tlsInfo ?? null,
     notice: truncateToBytes(local.notice, limits.status_text_bytes_max),
-    tunnels: true,
     wireguard_key: local.wireguardKey,
     swarm_version: BUILD,
     feature_level: FEATURE_LEVEL,

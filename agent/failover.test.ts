@@ -21,9 +21,6 @@ type Manager = 'leads' | 'dead' | 'black hole' | 'lost' | 'busy' | 'silent' | { 
 const WELCOME = {
   session_id: 's',
   heartbeat_period: 1e9,
-  answers_heartbeats: true,
-  confirms_withdrawals: true,
-  takes_samples: true,
   connect_patience: 0,
   return_within: 0,
   feature_level: FEATURE_LEVEL,

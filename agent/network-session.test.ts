@@ -75,12 +75,12 @@ test('network talk: reports a failure, and the success of a later retry', async 
 
 test('network talk: answers a check with what is in force, or with the reason why it could not look', async () => {
   const { it, said, reply, clock, fail } = talk();
-  it.handleCheck({ check_id: 'c1', wants_coded_facts: true, peer_ids: [], ports: [] }, 7, reply);
+  it.handleCheck({ check_id: 'c1', peer_ids: [], ports: [] }, 7, reply);
   await clock.advance(0);
   fail(new Error('nft is gone'));
-  it.handleCheck({ check_id: 'c2', wants_coded_facts: true, peer_ids: [], ports: [] }, 8, reply);
+  it.handleCheck({ check_id: 'c2', peer_ids: [], ports: [] }, 8, reply);
   await clock.advance(0);
-  it.handleCheck({ check_id: 'c3', wants_coded_facts: true, peer_ids: [], ports: ['tcp/80'] }, 9, reply);
+  it.handleCheck({ check_id: 'c3', peer_ids: [], ports: ['tcp/80'] }, 9, reply);
   await clock.advance(0);
   assert.deepEqual(said, [
     { network_report: { check_id: 'c1', sequence: 7, coded_facts: [MEMBER, ALTERED], notes: ['a narrow path'] } },
@@ -134,7 +134,7 @@ test('network talk: the proxy gets changes after the kernel, and the answer wait
   it.handleSessionStart();
   const open = '{"open_requests":{"task_ids":["t1"],"long_task_ids":[],"cut_task_ids":[]}}';
   assert.deepEqual(steps.splice(0), ['kernel', 'proxy', open, '{"network_ack":{"sequence":1,"err":""}}', open]);
-  it.handleCheck({ check_id: 'c', wants_coded_facts: true, peer_ids: [], ports: ['tcp/80', 'tcp/81'] }, 2, send);
+  it.handleCheck({ check_id: 'c', peer_ids: [], ports: ['tcp/80', 'tcp/81'] }, 2, send);
   await clock.advance(0);
   assert.deepEqual(steps.join().match(/tcp\/\d+/g), ['tcp/81'], 'the proxy is no foreign listener');
 });

@@ -55,9 +55,6 @@ const welcome = {
   welcome: {
     session_id: 's',
     heartbeat_period: PERIOD * 1e6,
-    answers_heartbeats: true,
-    confirms_withdrawals: true,
-    takes_samples: true,
     connect_patience: 0,
     return_within: 0,
     feature_level: FEATURE_LEVEL,
@@ -268,32 +265,23 @@ test('session: offers the position of its networks to the next manager, unless a
   await end();
 });
 
-const unstated = { welcome: { ...welcome.welcome, feature_level: 0 } };
-const fromBuild = (build: string) => ({
-  assignments: {
-    ...makeAssignments('full', 1),
-    network_position: { source: `group ${build}`, index: 1, groups: [], network_ids: [] },
-  },
-});
-
 test('session: a manager that is too old gets heartbeats, and changes nothing', async () => {
-  for (const first of [assignments('full', 1), fromBuild('0.9.1+abc')]) {
-    const { clock, transport, events, sessions, end } = setUp(['a']);
-    await clock.advance(0);
-    for (const message of [unstated, { withdrawal_ack: {} }, first, assignments('increment', 2)])
-      transport.receive(message);
-    await clock.advance(PERIOD);
-    assert.deepEqual([events, transport.sent().at(-1)], [[], { heartbeat: {} }]);
-    assert.match(sessions.versionError?.message ?? '', /^swarmd on the manager at a is older/);
-    await end();
-  }
-});
-
-test('session: a manager of the last release is followed, although it states no level', async () => {
   const { clock, transport, events, sessions, end } = setUp(['a']);
   await clock.advance(0);
-  for (const message of [unstated, { withdrawal_ack: {} }, fromBuild(`${LAST_RELEASE.version}+abc`)])
+  const unstated = { welcome: { ...welcome.welcome, feature_level: 0 } };
+  for (const message of [unstated, { withdrawal_ack: {} }, assignments('full', 1), assignments('increment', 2)])
     transport.receive(message);
+  await clock.advance(PERIOD);
+  assert.deepEqual([events, transport.sent().at(-1)], [[], { heartbeat: {} }]);
+  assert.match(sessions.versionError?.message ?? '', /^swarmd on the manager at a is older/);
+  await end();
+});
+
+test('session: a manager of the last release is followed', async () => {
+  const { clock, transport, events, sessions, end } = setUp(['a']);
+  await clock.advance(0);
+  const last = { welcome: { ...welcome.welcome, feature_level: LAST_RELEASE.level } };
+  for (const message of [last, { withdrawal_ack: {} }, assignments('full', 1)]) transport.receive(message);
   assert.deepEqual([events, sessions.versionError], [['withdrawn', 'full 1'], undefined]);
   await end();
 });

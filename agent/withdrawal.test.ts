@@ -65,9 +65,6 @@ async function node(t: TestContext, { liveRestore = false } = {}) {
       welcome: {
         session_id: 's',
         heartbeat_period: 5e9,
-        answers_heartbeats: false,
-        confirms_withdrawals: true,
-        takes_samples: true,
         connect_patience: 0,
         return_within: 0,
         feature_level: FEATURE_LEVEL,

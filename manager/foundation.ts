@@ -143,6 +143,5 @@ function createPeerChecks(
     isRemoved: (nodeId) => isGone(nodeId) && !isRemovedVoterNeeded(nodeId, raftGroup.membership(), isGone),
     wasDemoted: (facts) => wasDemoted(store.view.nodes.get(facts.nodeId), facts),
     isReader: (nodeId) => isReaderNode(store.view.nodes.get(nodeId)),
-    findStoredLevel: (nodeId) => store.view.nodes.get(nodeId)?.description?.feature_level,
   };
 }

@@ -23,11 +23,11 @@ import { bytesOf } from './testing/store.js';
 import { localCall, readTimeline } from './testing/timeline.js';
 
 /** Fields that the product no longer has. In these tables, a field stands for the fields within it too. */
-const DROPPED = ['tasks.quick_checks'];
+const DROPPED = ['tasks.quick_checks', 'tasks.data_switch', 'clusters.spec.defaults', 'nodes.description.tunnels'];
 /** What a migration changes on purpose, and what the leader's loops derive for a state that lacks it. */
 const MIGRATED = [
   ...DROPPED,
-  ...['clusters.feature_level', 'clusters.migrations', 'clusters.spec.defaults', 'clusters.spec.on_loss'],
+  ...['clusters.feature_level', 'clusters.migrations', 'clusters.spec.on_loss'],
   ...['clusters.spec.network_encryption'],
   ...[
     'clusters.ingress_made',

@@ -106,7 +106,6 @@ const OMITTED_AT_ZERO = new Set([
   'former_id',
   'creator',
   'alert_delay',
-  'defaults',
   'max_pause',
   'max_freeze',
   'last_freeze',

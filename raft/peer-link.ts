@@ -51,8 +51,6 @@ export interface PeerLinkOptions {
   readonly addr: string;
   /** The first message of the stream, which names the sender, the receiver and their raft group. */
   readonly hello: RaftHelloInput & { readonly to: string };
-  /** The feature level that the other member has last reported to the cluster. */
-  readonly storedLevel: number | undefined;
   readonly dialer: ManagerDialer;
   readonly clock: Clock;
   /** The other side accepted the stream. */
@@ -98,8 +96,7 @@ export class PeerLink {
     this.#call.on('metadata', (metadata: Metadata) => {
       if (this.#ended) return;
       // Such a member would drop the fields that it does not know from its copy of the state.
-      if (isPeerTooOld(metadata, options.storedLevel))
-        return this.#finish({ kind: 'refused', error: createDaemonTooOldError(addr) });
+      if (isPeerTooOld(metadata)) return this.#finish({ kind: 'refused', error: createDaemonTooOldError(addr) });
       this.#accepted = true;
       this.#cancelTimeout();
       options.onAccepted();

@@ -34,7 +34,6 @@ export interface RaftPeerOptions {
   readonly hello: () => { from: string; group: string; addr: string };
   /** Possible addresses, the most likely one first. */
   readonly addresses: () => readonly string[];
-  readonly findStoredLevel: () => number | undefined;
   readonly dialer: ManagerDialer;
   readonly clock: Clock;
   readonly log: Log;
@@ -179,7 +178,6 @@ export class RaftPeer {
     const link: PeerLink = new PeerLink({
       addr,
       hello: { ...hello(), to: id },
-      storedLevel: this.#options.findStoredLevel(),
       dialer,
       clock,
       onAccepted: () => {

@@ -10,6 +10,7 @@ import { createLog, silentLog } from '../lib/log.js';
 import type { RaftBatchInput } from '../proto/gen/swarm/v1/RaftBatch.js';
 import type { RaftBatch } from '../proto/gen/swarm/v1/RaftBatch.js';
 import { Raft } from '../proto/load.js';
+import { stateOwnLevel } from '../proto/rpc/feature-level.js';
 import { toCallError, connect } from '../proto/rpc/client.js';
 import { LiveIdentity, type Identity } from '../proto/rpc/identity.js';
 import { RpcServer } from '../proto/rpc/server.js';
@@ -263,7 +264,7 @@ test('transport-grpc: messages to a member that does not read are queued up to a
   let received = 0;
   server.addService(Raft.service, {
     Stream: (call: Parameters<GrpcMember['transport']['handlers']['Stream']>[0]) => {
-      call.sendMetadata(new Metadata());
+      call.sendMetadata(stateOwnLevel(new Metadata()));
       read = () =>
         call.on('data', (batch: RaftBatch) => {
           for (const { append } of batch.messages) received += append?.entries[0]?.data.length ?? 0;

@@ -38,8 +38,6 @@ export interface GrpcRaftTransportOptions {
    * takes precedence.
    */
   readonly findStoredAddress: (id: string) => string | undefined;
-  /** Returns the feature level that the member has last reported to the cluster. */
-  readonly findStoredLevel?: (id: string) => number | undefined;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;
@@ -149,7 +147,6 @@ export class GrpcRaftTransport implements RaftTransport {
       hello: () => ({ from, group: group(), addr: advertiseAddr, life: this.#incarnation }),
       addresses: () =>
         [...new Set([this.#helloAddresses.get(id), findStoredAddress(id)])].filter((addr) => addr !== undefined),
-      findStoredLevel: () => this.#options.findStoredLevel?.(id),
       dialer,
       clock,
       log,

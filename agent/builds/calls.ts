@@ -20,7 +20,7 @@ export function createBuildHandlers(
   const builds = new Map<string, Cancel>();
   let isTrimDue = false;
   return {
-    'build-begin': async ({ stack = '', usesBuildKit }, { signal }) => {
+    'build-begin': async ({ stack, usesBuildKit }, { signal }) => {
       // A leader that is lost during a build does not report its end.
       builds.get(stack)?.();
       const leave = await memoryGate.enter({ signal });
@@ -46,7 +46,7 @@ export function createBuildHandlers(
         return { memoryBytes };
       }
     },
-    'build-end': async ({ stack = '', usesBuildKit, hasBuilt }) => {
+    'build-end': async ({ stack, usesBuildKit, hasBuilt }) => {
       builds.get(stack)?.();
       isTrimDue ||= hasBuilt;
       // The unnamed images of another build would count as cache.

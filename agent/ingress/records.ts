@@ -225,7 +225,6 @@ function validateProxy(record: ProxyRecord, accept: ValidationReporter): ProxyRe
   };
 }
 
-/** Managers of feature level 23 send some services under a dummy `key`, with the id in `guarded_id`. */
 function validateService(record: RoutedService, accept: ValidationReporter): RoutedService | undefined {
   if (!accept(serviceCheck(record, ''))) return undefined;
   const invalidRoutes = new Set(record.routes.filter((route) => !accept(routeCheck(route, 'route'))));
@@ -234,7 +233,6 @@ function validateService(record: RoutedService, accept: ValidationReporter): Rou
   if ([...invalidRoutes].some(isGuardedRoute)) return undefined;
   return {
     ...record,
-    key: record.guarded_id || record.key,
     routes: record.routes.filter((route) => !invalidRoutes.has(route)),
     user_lists: record.user_lists.filter((list) => accept(usersCheck(list, 'users'))),
   };

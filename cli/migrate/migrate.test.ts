@@ -4,6 +4,7 @@ import { createServer } from 'node:http';
 import { join } from 'node:path';
 import test from 'node:test';
 import { hasCode, swarmError, type SwarmError } from '../../lib/errors.js';
+import type { ConsentFields } from '../../model/questions/consent.js';
 import { makeNode } from '../../proto/objects.js';
 import { FakeSwarm } from '../testing/fake-swarm.js';
 import { decodeSwarm, encodeSwarm, type DockerNode, type DockerService, type DockerSwarm } from './docker-swarm.js';
@@ -323,8 +324,8 @@ test('migrate load: the flag that a refusal about data names lets the service be
   const fake = await FakeSwarm.start();
   t.after(() => fake.stop());
   fake.onRequest = (method) => {
-    const request = fake.sent('CreateService').at(-1) as { accept_empty_data?: boolean } | undefined;
-    if (method === 'CreateService' && !request?.accept_empty_data)
+    const request = fake.sent('CreateService').at(-1) as ConsentFields | undefined;
+    if (method === 'CreateService' && !request?.accepted?.values.includes('EMPTY_DATA'))
       throw swarmError('EMPTY_DATA', { changes: 'web would start empty' });
   };
   const readBytes = () => Buffer.from(encodeSwarm(swarmOf({ services: [service('web', {})] })));

@@ -29,7 +29,7 @@ export async function fetchFollowLog(access: ClusterAccess<'readFollowLog'>, fol
 
 /**
  * Returns lines that the deploy of a commit has printed so far. They only accompany its result, so there are none while
- * the leader does not answer, or is of 0.24.0.
+ * the leader does not answer.
  */
 export function fetchLiveLog(
   { cluster, call }: ClusterAccess<'readFollowLog'>,

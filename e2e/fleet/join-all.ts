@@ -30,7 +30,7 @@ export async function joinAll(
   let next = 0;
   const overOneConnection = (): Promise<void> =>
     withNodeCa({ addr, rootPem }, async (client) => {
-      const request = { token, availability: 'active', takes_chain: true } as const;
+      const request = { token, availability: 'active' } as const;
       const send: CsrSender = (csr) => repeated(() => unary(client, 'IssueNodeCertificate', { ...request, csr }));
       for (const end = clock.monotonic() + CONNECTION_USED; next < count && clock.monotonic() < end;) {
         const index = next++;

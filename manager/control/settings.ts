@@ -98,7 +98,6 @@ export class SettingsApi {
         ...(default_backups_off !== undefined && { default_backups_off }),
         log_retention,
         network_encryption,
-        defaults: cluster.spec.defaults,
         ...mergeRouteSettings(requested, cluster.spec),
       };
       if (getClusterEncryptionMode(cluster) === 'off' && getClusterEncryptionMode({ spec }) !== 'off')

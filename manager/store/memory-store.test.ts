@@ -295,7 +295,6 @@ test('an update of a task can change each field that may change, to any value an
     awaited_member: { name: 'db.2', service: 'db', state: 'not_ready', since: '2026-01-01T00:00:04Z' },
     expects_image: true,
     data_epoch: 7,
-    data_switch: { former_name: 'pg' },
     former_name: 'pg',
     oom_killed_at: '2026-01-01T00:00:04Z',
     canary: true,

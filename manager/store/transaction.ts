@@ -313,7 +313,6 @@ function pickMutableFields(task: Task, now: string): TaskInput {
     draining: task.draining,
     expects_image: task.expects_image,
     data_epoch: task.data_epoch,
-    data_switch: task.data_switch,
     former_name: task.former_name,
     oom_killed_at: task.oom_killed_at,
     not_ready_since: task.not_ready_since,

@@ -102,4 +102,4 @@ export class OldSwarm extends VolumeCluster {
 }
 
 const withThisRelease = (node: Node): Node =>
-  makeNode({ ...node, description: { ...node.description, tunnels: true, feature_level: FEATURE_LEVEL } });
+  makeNode({ ...node, description: { ...node.description, feature_level: FEATURE_LEVEL } });

@@ -128,7 +128,7 @@ export async function sessionGroup(workers: readonly string[], ...changes: Store
       workers.filter((id) => member(must(leader, 'a leader')).store.view.nodes.get(id)?.status.state === 'down'),
     join: async (id: string, at: string, network_position: NetworkPosition | null = null): Promise<Agent> => {
       const agent = new Agent(member(at).sessions, id);
-      const description = makeNodeDescription({ hostname: id, feature_level: FEATURE_LEVEL, tunnels: true });
+      const description = makeNodeDescription({ hostname: id, feature_level: FEATURE_LEVEL });
       agent.session.receive({ hello: { description, network_position } });
       agents.add(agent);
       await clock.advance(0);

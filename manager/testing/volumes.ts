@@ -39,7 +39,7 @@ export class VolumeStore {
       object: makeCluster({ id: 'c', feature_level: FEATURE_LEVEL }),
     });
     for (const id of ['h1', 'h2', 'h3']) {
-      const description = { hostname: id, tunnels: true, feature_level: FEATURE_LEVEL };
+      const description = { hostname: id, feature_level: FEATURE_LEVEL };
       const object = makeNode({ id, status: { state: 'ready' }, description });
       await this.write({ action: 'create', kind: 'node', object });
     }

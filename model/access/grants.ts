@@ -9,7 +9,6 @@ import { limits } from '../../lib/limits.js';
 import { ROLES } from '../../lib/roles.js';
 import { isStackPattern } from '../../lib/stack-patterns.js';
 import type { Cluster, Grant } from '../../proto/types.js';
-import { normalizeRole } from './roles.js';
 import { formatShareCommand, isHostShare, isObjectShare, OBJECT_SHARE_KINDS } from './shares.js';
 
 interface GrantStoreView {
@@ -37,7 +36,7 @@ const STACK_NAME = /^[a-zA-Z0-9][\w.-]{0,127}$/;
  * them that the user may use (`shared`). Throws INVALID_FIELD, USAGE or LIMIT_REACHED.
  */
 export function validateGrantScope({ role, stacks, shared }: Pick<Grant, 'role' | 'stacks' | 'shared'>): void {
-  if (!ROLES.includes(normalizeRole(role))) throw invalidFieldError('--role', String(role), ROLES.join(', '));
+  if (!ROLES.some((each) => each === role)) throw invalidFieldError('--role', String(role), ROLES.join(', '));
   if (role === 'deploy' && stacks.length === 0)
     throw swarmError('USAGE', { why: 'the role deploy needs --stack, with the name of a stack that it may change' });
   if (role !== 'deploy' && stacks.length + shared.length > 0)

@@ -7,7 +7,7 @@ import { roleIncludes, type Role } from '../../lib/roles.js';
 import type { Caller, GrantHolder } from '../../proto/rpc/caller.js';
 import type { Grant } from '../../proto/types.js';
 
-/** Commands and managers of 0.24.0 may send or store "operate" for `admin`. */
+/** "operate" is an earlier name of `admin`. A sign-in may see it before its migration has run. */
 export const normalizeRole = (stored: Grant['role']): Role => (stored === 'operate' ? 'admin' : stored);
 
 /**

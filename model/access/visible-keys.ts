@@ -38,7 +38,7 @@ const VISIBLE_KEYS = [
   'driver', 'internal', 'attachable', 'ingress', 'enable_ipv6', 'ipam.driver',
   // Settings of nodes, backup targets and the cluster
   'name', 'version', 'engine_version', 'region', 'managers_schedule', 'managers_keep.*',
-  'defaults', 'down_after', 'default_backups_off',
+  'down_after', 'default_backups_off',
   'task_history_limit', 'dispatcher_heartbeat', 'alert_delay', 'cert_expiry', 'autolock', 'on_loss', 'feature_level',
   'proxy_image', 'proxy_trusted', 'acme_profile', 'keep_logs', 'keep_logs_size', 'keep_logs_off',
 ];

@@ -5,12 +5,12 @@
 import { parseTime } from '../../lib/clock.js';
 import type { Service, ServiceSpec } from '../../proto/types.js';
 import { isHostFolder } from '../directories/directory.js';
-import { formatLocation, isSameLocation, type TrackedMount } from '../directories/write-records.js';
+import { isSameLocation, type TrackedMount } from '../directories/write-records.js';
 import { STACK_LABEL } from '../labels.js';
 import { getServiceMounts, keepsFiles, type ServiceMounts } from './service-mounts.js';
 import { findPathState, listOwnUses, type DataUse, type DataView } from './use.js';
 
-export type BoundService = Pick<Service, 'spec' | 'data_epoch' | 'gives_up_no_data' | 'data_switch' | 'created_at'>;
+export type BoundService = Pick<Service, 'spec' | 'data_epoch' | 'gives_up_no_data' | 'created_at'>;
 
 /** Data that a service has written, and that its tasks would not find. */
 export interface LackedData {
@@ -26,13 +26,8 @@ export interface LackedData {
 export const getDataEpoch = ({ data_epoch }: Pick<Service, 'data_epoch'>): number => Math.max(data_epoch, 1);
 
 /** Returns until when the writes to a directory are given up, if the service does not mount it. */
-export function getGivenUpEpoch(service: BoundService, use: DataUse): number {
-  const named = service.data_switch?.given_up;
-  const isGivenUp = named
-    ? named.some(({ directory, unless_ready }) => !unless_ready && directory === formatLocation(use))
-    : !service.gives_up_no_data;
-  return Math.max(use.given_up_epoch, isGivenUp ? getDataEpoch(service) : 0);
-}
+export const getGivenUpEpoch = (service: BoundService, use: DataUse): number =>
+  Math.max(use.given_up_epoch, service.gives_up_no_data ? 0 : getDataEpoch(service));
 
 export interface AdmissionContext {
   /** Those of the service, and of the services that it continues. */

@@ -12,8 +12,6 @@ import { withKeptVolumes } from '../volume/anonymous.js';
 import {
   formatDatasetId,
   groupWriteRecords,
-  listEarlierDatabaseWriters,
-  listEarlierFolderWriters,
   locateHostPath,
   toLocation,
   toReportedWriter,
@@ -48,15 +46,10 @@ export class WriterObserver {
       known.wasOpen ||= writer.is_open;
       known.storedOrder = known.order;
     }
-    for (const node of this.#view.nodes.values()) {
-      for (const writer of listEarlierFolderWriters(node)) if (writer.service === this.#name) this.#merge(writer);
+    for (const node of this.#view.nodes.values())
       for (const record of groupWriteRecords(node).get(this.#name) ?? [])
         this.#merge(toReportedWriter(record, node)).isReported = true;
-    }
-    if (this.#service) {
-      for (const writer of listEarlierDatabaseWriters(this.#service)) this.#merge(writer);
-      this.#addTasks(this.#service);
-    }
+    if (this.#service) this.#addTasks(this.#service);
     return [...this.#writers.values()].flatMap((writer) => this.#settle(writer) ?? []);
   }
 

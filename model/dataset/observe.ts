@@ -58,7 +58,8 @@ export class DatasetObserver {
     });
   }
 
-  observeService(name: string): void {
+  /** A migration passes as `imported` the writers that other objects have stored. */
+  observeService(name: string, imported: readonly DirectoryWriter[] = []): void {
     const view = this.#view;
     const isOwn = ({ service, owner }: DatasetUse): boolean => service === name || owner === name;
     const datasets = this.#listDatasets(name);
@@ -78,7 +79,7 @@ export class DatasetObserver {
       formatDatasetId,
     );
     const writers = new WriterObserver(view, name).observe(
-      listWriters(datasets).filter((each) => each.service === name),
+      [...listWriters(datasets), ...imported].filter((each) => each.service === name),
     );
     const writersById = Map.groupBy(writers, formatDatasetId);
     for (const id of new Set([...datasets.map((dataset) => dataset.id), ...byId.keys()]))

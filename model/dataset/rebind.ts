@@ -12,7 +12,7 @@ import { hasChanged, isOpen, listOwnUses, type DataUse, type DataView } from './
 /** A person is asked about any data that the change may leave. The leader, which rolls back, minds only served data. */
 export type ChangeActor = 'user' | 'rollback';
 
-export type DataBinding = Pick<Service, 'data_epoch' | 'gives_up_no_data' | 'data_switch' | 'former_services'>;
+export type DataBinding = Pick<Service, 'data_epoch' | 'gives_up_no_data' | 'former_services'>;
 
 /** What a change does to the data of its services. */
 export interface Rebinding {
@@ -60,7 +60,6 @@ export function getConsentCode(view: DataView, { kind, spec }: LeftData): 'OLDER
 export const giveUpLackedData = (view: DataView, stored: Service, epoch: number): DataBinding => ({
   data_epoch: computeEpoch(listOwnUses(view, stored.spec.name), stored, epoch),
   gives_up_no_data: false,
-  data_switch: null,
   former_services: stored.former_services,
 });
 
@@ -82,14 +81,14 @@ function bindService(
   const formerNames = [...new Set([...predecessors, ...replaced])];
   const all = [...uses, ...replaced.flatMap((name) => listOwnUses(view, name))];
   if (!stored && all.length === 0 && mounts.writable.length === 0)
-    return { data_epoch: 0, gives_up_no_data: false, data_switch: null, former_services: [] };
+    return { data_epoch: 0, gives_up_no_data: false, former_services: [] };
   const data_epoch = computeEpoch(all, stored, epoch);
   const former_services = stored?.former_services ?? formerNames.map((name) => ({ name, epoch: data_epoch }));
   // A user gives up only what the store knows. An automatic rollback gives up nothing: a task may yet become ready.
   const isLeft = (use: DataUse): boolean =>
     (hasChanged(use) || isOpen(use)) && !(isKept(use) && mounts.reaches(view, use));
   const givesUp = (actor === 'user' || !stored) && (guessed.length > 0 || all.some(isLeft));
-  return { data_epoch, gives_up_no_data: !givesUp, data_switch: null, former_services };
+  return { data_epoch, gives_up_no_data: !givesUp, former_services };
 }
 
 /** Returns the data with which a ready task has served, and that the service would not find after a rollback. */

@@ -11,16 +11,10 @@ import {
   type DirectoryMount,
 } from '../directories/directory.js';
 import { isDatabasePath } from '../directories/servers.js';
-import {
-  groupWriteRecords,
-  listEarlierDatabaseWriters,
-  listEarlierFolderWriters,
-  toReportedWriter,
-  type DirectoryWriter,
-} from './reports.js';
+import { groupWriteRecords, toReportedWriter, type DirectoryWriter } from './reports.js';
 import type { DatasetLookup } from './use.js';
 
-/** An agent has only its own node, and a swarm that 0.24.0 may lead has no datasets. The nodes' reports then stand in. */
+/** An agent has only its own node, and no datasets. The node's reports then stand in. */
 export interface WriterView {
   nodes: { values(): Iterable<Node> };
   datasets?: Pick<DatasetLookup, 'byService' | 'byDirectory'> & { readonly size: number };
@@ -41,10 +35,9 @@ const reportedCache = new WeakMap<Node, DirectoryWriter[]>();
 
 const listReportedWriters = ({ nodes }: WriterView): DirectoryWriter[] =>
   [...nodes.values()].flatMap((node) =>
-    reportedCache.getOrInsertComputed(node, () => [
-      ...[...groupWriteRecords(node).values()].flat().map((record) => toReportedWriter(record, node)),
-      ...listEarlierFolderWriters(node),
-    ]),
+    reportedCache.getOrInsertComputed(node, () =>
+      [...groupWriteRecords(node).values()].flat().map((record) => toReportedWriter(record, node)),
+    ),
   );
 
 export function listDirectoryWriters(view: WriterView, directory: DataDirectory): DirectoryWriter[] {
@@ -56,10 +49,7 @@ export function listDirectoryWriters(view: WriterView, directory: DataDirectory)
 }
 
 export function listServiceWriters(view: WriterView, name: string): DirectoryWriter[] {
-  const service = view.services?.byName(name);
-  const all = view.datasets?.size
-    ? listWriters(view.datasets.byService(name))
-    : [...listReportedWriters(view), ...(service ? listEarlierDatabaseWriters(service) : [])];
+  const all = view.datasets?.size ? listWriters(view.datasets.byService(name)) : listReportedWriters(view);
   return all.filter((writer) => writer.service === name);
 }
 

@@ -7,11 +7,11 @@ export interface BuildLimits {
   cgroupParent?: string;
 }
 
-/** Several stacks may build at once, but each only one commit. A leader of 0.24.0 names no stack. */
+/** Several stacks may build at once, but each only one commit. */
 export interface BuildCalls {
-  'build-begin': { request: { stack?: string; usesBuildKit: boolean }; result: BuildLimits };
+  'build-begin': { request: { stack: string; usesBuildKit: boolean }; result: BuildLimits };
   /** With `hasBuilt`, the node's last build also trims its build cache. */
-  'build-end': { request: { stack?: string; usesBuildKit: boolean; hasBuilt: boolean }; result: object };
+  'build-end': { request: { stack: string; usesBuildKit: boolean; hasBuilt: boolean }; result: object };
 }
 
 /** The lowest weight that the kernel has, in the unit of cgroup v1. A task has 1024. */

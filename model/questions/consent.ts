@@ -10,8 +10,6 @@ export interface ConsentOptions {
 
 export interface ConsentFields {
   accepted?: { values: string[] };
-  accept_older_data?: boolean;
-  accept_empty_data?: boolean;
 }
 
 /** The questions that also have a flag of their own. */
@@ -55,12 +53,8 @@ export function parseConsent(value: string): string {
 export const formatConsentFlag = (code: string): string =>
   (CONSENT_FLAGS as Record<string, string>)[code] ?? `--accept ${shellQuote(toFlagValue(code))}`;
 
-/** The two flags of their own are also fields, which are all that the managers of the last release read. */
-export const encodeConsent = ({ accept = [] }: ConsentOptions): ConsentFields => ({
-  ...(accept.length > 0 && { accepted: { values: [...accept] } }),
-  ...(accept.includes('OLDER_DATA') && { accept_older_data: true }),
-  ...(accept.includes('EMPTY_DATA') && { accept_empty_data: true }),
-});
+export const encodeConsent = ({ accept = [] }: ConsentOptions): ConsentFields =>
+  accept.length > 0 ? { accepted: { values: [...accept] } } : {};
 
 export const decodeConsent = (request: {
   accepted?: { values?: string[] } | null | undefined;

@@ -38,7 +38,7 @@ export async function requestInitialIdentity(options: JoinOptions): Promise<Iden
   if (actualDigest !== digest) throw swarmError('CA_MISMATCH', { expected: digest, got: actualDigest });
   return withNodeCa({ addr: remoteAddr, rootPem }, (client) => {
     return requestIdentity(
-      (csr) => unary(client, 'IssueNodeCertificate', { token, csr, availability, takes_chain: true }, callOptions),
+      (csr) => unary(client, 'IssueNodeCertificate', { token, csr, availability }, callOptions),
       { rootPem },
       clock,
     );

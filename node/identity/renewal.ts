@@ -175,12 +175,7 @@ export function createManagerCsrSender(identity: LiveIdentity, addrs: () => read
     for (const addr of addrs()) {
       try {
         return await withNodeCa({ addr, identity }, (client) =>
-          unary(
-            client,
-            'IssueNodeCertificate',
-            { csr, takes_chain: true },
-            { timeoutMs: MANAGER_TIMEOUT_MS, ...(signal && { signal }) },
-          ),
+          unary(client, 'IssueNodeCertificate', { csr }, { timeoutMs: MANAGER_TIMEOUT_MS, ...(signal && { signal }) }),
         );
       } catch (error) {
         if (signal?.aborted) throw error;

@@ -45,8 +45,6 @@ export interface AuthorizationOptions {
   wasDemoted?: () => boolean;
   /** Whether this worker may read the cluster's state. Checked with each call. */
   isReader: (nodeId: string) => boolean;
-  /** Returns the feature level that the node has last reported. */
-  findStoredLevel?: ((nodeId: string) => number | undefined) | undefined;
   /**
    * Returns why the role of an authenticated user (`holder`, the owner of a certificate or sign-in) forbids a method,
    * such as "LocalNode.Leave". If omitted, users may call no method.
@@ -85,7 +83,7 @@ export function authorizeCall(path: string, metadata: Metadata, options: Authori
     return error;
   }
   // This refusal is not logged, since daemons repeat their calls until they are upgraded.
-  if (isPeerTooOld(metadata, caller.kind === 'node' ? options.findStoredLevel?.(caller.nodeId) : 0))
+  if (isPeerTooOld(metadata))
     return createCallerRefusal(caller.kind === 'local' || caller.kind === 'user' ? 'command' : 'daemon');
   authorizedCalls.set(metadata, { caller, method: toMethodName(path), peer, connection, log });
   return undefined;

@@ -12,18 +12,15 @@ export function stateOwnLevel<T extends { set(key: string, value: string): void 
   return metadata;
 }
 
-/** `unstated` is the level of a peer that sends none. */
-export function readFeatureLevel(metadata: { get(key: string): unknown[] }, unstated = 0): number {
+/** A peer that sends none has the level 0. */
+export function readFeatureLevel(metadata: { get(key: string): unknown[] }): number {
   const [level] = metadata.get(FEATURE_LEVEL_HEADER);
-  return typeof level === 'string' && /^\d{1,9}$/.test(level) ? Number(level) : unstated;
+  return typeof level === 'string' && /^\d{1,9}$/.test(level) ? Number(level) : 0;
 }
 
-/**
- * Whether another node is older than the last release. The streams of 0.24.0 state no level, so the one that is stored
- * for the node counts, if there is one.
- */
-export const isPeerTooOld = (metadata: { get(key: string): unknown[] }, storedLevel: number | undefined): boolean =>
-  readFeatureLevel(metadata, storedLevel ?? LAST_RELEASE.level) < LAST_RELEASE.level;
+/** Whether the other program is older than the last release. */
+export const isPeerTooOld = (metadata: { get(key: string): unknown[] }): boolean =>
+  readFeatureLevel(metadata) < LAST_RELEASE.level;
 
 const VERSIONS = { last: LAST_RELEASE.version, version: VERSION };
 

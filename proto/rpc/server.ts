@@ -61,8 +61,6 @@ export interface NodeAuthState {
   wasDemoted: (certificate: NodeCertificateInfo) => boolean;
   /** Whether a worker may read the cluster's state. */
   isReader: (nodeId: string) => boolean;
-  /** Returns the feature level that the node has last reported. */
-  findStoredLevel: (nodeId: string) => number | undefined;
 }
 
 interface RpcServerOptions extends Partial<NodeAuthState>, Pick<AuthorizationOptions, 'refusalByRole'> {
@@ -82,7 +80,6 @@ export class RpcServer {
   readonly #isRemoved: (nodeId: string) => boolean;
   readonly #wasDemoted: (certificate: NodeCertificateInfo) => boolean;
   readonly #mayWorkerRead: (nodeId: string) => boolean;
-  readonly #findStoredLevel: AuthorizationOptions['findStoredLevel'];
   readonly #refusalByRole: AuthorizationOptions['refusalByRole'];
   readonly #grpc: Server;
   /** For callers without a valid certificate: the same services and checks, with lower limits. */
@@ -105,7 +102,6 @@ export class RpcServer {
     this.#isRemoved = options.isRemoved ?? (() => false);
     this.#wasDemoted = options.wasDemoted ?? (() => false);
     this.#mayWorkerRead = options.isReader ?? (() => false);
-    this.#findStoredLevel = options.findStoredLevel;
     this.#refusalByRole = options.refusalByRole;
     const baseOptions = {
       'grpc.max_send_message_length': limits.message_bytes_max,
@@ -265,7 +261,6 @@ export class RpcServer {
         isRemoved: this.#isRemoved,
         ...(wasDemoted && { wasDemoted }),
         isReader: this.#mayWorkerRead,
-        findStoredLevel: this.#findStoredLevel,
         refusalByRole: this.#refusalByRole,
         peer,
         connection,

@@ -5,7 +5,6 @@
  */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { formatHumanDuration, compareNaturally } from '../../../lib/human.js';
-import { normalizeRole } from '../../../model/access/roles.js';
 import type { Grant } from '../../../proto/types.js';
 import { renderList, type ListColumn } from '../../render/list.js';
 import { toRawOutput } from '../../render/escape.js';
@@ -23,7 +22,7 @@ export const CREDENTIAL_LABELS: Readonly<Record<Grant['credential'], string>> = 
 const createColumns = (now: Millis): ListColumn<Grant>[] => [
   { key: 'ID', header: 'ID', value: ({ id }) => id },
   { key: 'Name', header: 'NAME', value: ({ name }) => name },
-  { key: 'Role', header: 'ROLE', value: ({ role }) => normalizeRole(role) },
+  { key: 'Role', header: 'ROLE', value: ({ role }) => role },
   { key: 'Stacks', header: 'STACKS', value: ({ stacks }) => stacks.join(', ') },
   { key: 'Shared', header: 'SHARED', value: ({ shared }) => shared.join(', ') },
   { key: 'Kind', header: 'KIND', value: ({ credential }) => CREDENTIAL_LABELS[credential] },

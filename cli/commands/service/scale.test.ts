@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { swarmError } from '../../../lib/errors.js';
+import type { ConsentFields } from '../../../model/questions/consent.js';
 import { makeServiceSpec } from '../../../proto/objects.js';
 import { FakeSwarm } from '../../testing/fake-swarm.js';
 
@@ -10,8 +11,8 @@ test('service scale: a question names its service once, and the flag that it adv
   const task_template = { container_spec: { image: 'db:1' } };
   fake.put(makeServiceSpec({ name: 'db', task_template, mode: { replicated: { replicas: 0 } } }));
   fake.onRequest = (method) => {
-    const request = fake.sent('UpdateService').at(-1) as { accept_older_data?: boolean } | undefined;
-    if (method === 'UpdateService' && !request?.accept_older_data)
+    const request = fake.sent('UpdateService').at(-1) as ConsentFields | undefined;
+    if (method === 'UpdateService' && !request?.accepted?.values.includes('OLDER_DATA'))
       throw swarmError('OLDER_DATA', { changes: 'db: it would get older data' });
   };
   const refused = await fake.swarm(['service', 'scale', '--detach', 'db=1']);

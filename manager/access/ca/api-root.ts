@@ -40,8 +40,8 @@ export async function ensureApiRoot({ store, clock, random }: Options, shouldRep
  * Issues a client certificate for a user with a role. Managers accept it because they store its hash and role (its
  * "grant"), not because of its signature.
  *
- * It is signed by a throwaway key, since managers of feature level 23 give full access to any certificate that the
- * API's root CA has signed. The throwaway issuer still has the root CA's name, because Docker's clients only present a
+ * It is signed by a throwaway key, so that nothing which trusts the API's root CA, such as a downgraded manager, gives
+ * it access without its grant. The throwaway issuer still has the root CA's name, because Docker's clients only present a
  * certificate whose issuer the server has named in the TLS handshake.
  */
 export async function issueGrantCertificate(

@@ -11,7 +11,6 @@ import { computeRootDigest } from '../../../proto/join-token.js';
 import { makeCluster } from '../../../proto/objects.js';
 import { splitCertificates } from '../../../proto/rpc/roots.js';
 import type { Cluster } from '../../../proto/types.js';
-import { LAST_DEFAULTS } from '../../rules/objects/levels.js';
 import { createRoot, type RootCaKeyPair } from './issue.js';
 import { rotateJoinToken } from './tokens.js';
 import { isAutolockEnabled, generateUnlockKey } from './unlock-key.js';
@@ -49,7 +48,6 @@ export async function createCluster(options: {
       node_cert_expiry: spec.node_cert_expiry || DEFAULT_CERT_EXPIRY,
       on_loss: spec.on_loss === 'empty' ? 'empty' : 'wait',
       network_encryption: encryption === 'unset' ? 'required' : encryption,
-      defaults: LAST_DEFAULTS,
     },
     root_ca: {
       certificate: Buffer.from(root.certificatePem),

@@ -16,7 +16,6 @@ import {
   hashCredential,
   listValidGrants,
 } from '../../../model/access/grants.js';
-import { normalizeRole } from '../../../model/access/roles.js';
 import { generateToken } from '../../../model/access/sign-ins.js';
 import { makeGrant } from '../../../proto/access-objects.js';
 import type { AddGrantRequest } from '../../../proto/gen/swarm/v1/AddGrantRequest.js';
@@ -119,7 +118,7 @@ export class GrantApi {
   /** Stores a new grant. */
   async #add(fields: Partial<Grant> & Pick<Grant, 'role'>): Promise<Grant> {
     const { store, random } = this.#options;
-    const object = makeGrant({ ...fields, role: normalizeRole(fields.role), id: generateId(random) });
+    const object = makeGrant({ ...fields, id: generateId(random) });
     await store.update(({ grants }) => {
       if (grants.size < limits.grants_max) return [{ action: 'create', kind: 'grant', object }];
       const what = 'the number of certificates, sign-ins and links';

@@ -202,7 +202,7 @@ export class NetworkChecker {
       this.#pendingChecks.set(check_id, resolve);
       const timeoutDetail = `no answer within ${timeout / 1000} s`;
       cancel = clock.after(timeout, () => resolve(swarmError('UNREACHABLE', { addr: 'it', detail: timeoutDetail })));
-      if (!sendTo(nodeId, { network_check: { check_id, ports: [...ports], peer_ids, wants_coded_facts: true } }))
+      if (!sendTo(nodeId, { network_check: { check_id, ports: [...ports], peer_ids } }))
         resolve(swarmError('UNREACHABLE', { addr: 'it', detail: 'it is not connected to a manager' }));
     });
     cancel();

@@ -82,8 +82,7 @@ async function managerAt(t: TestContext, feature_level: number, others: readonly
     filesets: unused,
     networkDiagnostics: { verifyNetworks: unused, testPaths: unused, findListeners: unused },
   });
-  const findStoredLevel = (id: string) => store.view.nodes.get(id)?.description?.feature_level;
-  const server = new RpcServer({ ...parts, findStoredLevel });
+  const server = new RpcServer(parts);
   server.addService(Control.service, createControlHandlers(api));
   server.addService(NodeCa.service, createNodeCaHandlers(parts));
   const target = { addr: await server.listenTls('127.0.0.1:0', identity), identity };
@@ -148,14 +147,11 @@ test('levels: a caller of the last release cannot strip an option, and one that 
   assert.equal(stored().spec.sticky, true);
 });
 
-test('levels: a node that is older than the last release is refused, by its stated or else its stored level', async (t) => {
-  const { store, connectAt } = await managerAt(t, FEATURE_LEVEL);
+test('levels: a node that is older than the last release is refused, and so is one that states no level', async (t) => {
+  const { connectAt } = await managerAt(t, FEATURE_LEVEL);
   const listAt = (level: number | undefined) => unary(connectAt(level), 'ListServices', {});
   const refusal = { code: 'METHOD_REFUSED', message: /^swarmd on this host is older .* "swarm restart-daemon"/ };
   await assert.rejects(listAt(LAST - 1), refusal);
-  await listAt(undefined);
-  const object = makeNode({ ...store.view.nodes.get('a'), description: { feature_level: LAST - 1 } });
-  await store.update(() => [{ action: 'update', kind: 'node', object }]);
   await assert.rejects(listAt(undefined), refusal);
   await listAt(LAST);
 });

@@ -64,7 +64,6 @@ export async function openRaftGroup(options: Options): Promise<OpenedRaftGroup> 
     dialer,
     advertiseAddr: options.advertiseAddr,
     findStoredAddress: (member) => findManagerAddr(store.view, member) ?? initialPeerAddrs.get(member),
-    findStoredLevel: (member) => store.view.nodes.get(member)?.description?.feature_level,
     clock,
     random,
     log,

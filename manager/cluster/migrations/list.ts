@@ -4,7 +4,7 @@ import type { Migration } from './migration.js';
 import { ROLE_NAMES } from './steps/access.js';
 import { CLUSTER_DEFAULTS, INGRESS_NETWORK } from './steps/cluster.js';
 import { FOLDER_VERSIONS, FORMER_STANDBYS, PASSWORD_EXPOSURES } from './steps/data.js';
-import { POLL_INTERVALS } from './steps/follows.js';
+import { POLL_INTERVALS, STOP_PAUSES } from './steps/follows.js';
 import { toStateMigration } from './steps/services.js';
 import { SHARED_CACHES } from './steps/sharing.js';
 import { DOWN_TIMES, INCIDENT_TITLES, REASON_CODES, STATUS_LENGTHS } from './steps/statuses.js';
@@ -25,6 +25,9 @@ export const MIGRATIONS: readonly Migration[] = [
   ROLE_NAMES,
   POLL_INTERVALS,
   DATASETS,
+
+  // 0.26.0, at once
+  STOP_PAUSES,
 
   // 0.26.0, at level 25
   SHARED_CACHES,

@@ -178,7 +178,6 @@ const descriptionRule = fields<NodeDescription>({
   faults: list(nodeFaultRule, limits.node_faults_max),
   tls_info: optional(fields<TlsInfo>({ issuer: orEmpty(digest), roots: list(digest, limits.node_roots_max) })),
   notice: statusText,
-  tunnels: anything,
   wireguard_key: orEmpty(wireguardKey),
   swarm_version: shortName,
   boot_id: shortName,

@@ -42,8 +42,6 @@ const NETWORK_BACKOFF_FACTOR_MAX = 8;
  * certificate takes 7 ms of processor time, and the node's new session some more.
  */
 const RENEWAL_MS_PER_NODE: Millis = 20;
-/** Agents of feature level 23 use these parts of a session only if the welcome announces them. */
-const CAPABILITIES = { answers_heartbeats: true, confirms_withdrawals: true, takes_samples: true };
 
 export interface AssignmentFeedOptions {
   /** This manager's node. */
@@ -243,7 +241,6 @@ const buildWelcomeMessage = (sessionId: string, period: Millis, view: StoreView)
     connect_patience: computeConnectTimeout(view),
     return_within: computeReconnectWindow(view),
     feature_level: FEATURE_LEVEL,
-    ...CAPABILITIES,
   },
 });
 

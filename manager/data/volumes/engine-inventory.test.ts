@@ -12,7 +12,7 @@ import { EngineInventory } from './engine-inventory.js';
 test('a node that hangs or fails is left out of the answer', async () => {
   const clock = new SimClock();
   const nodes = ['hangs', 'fails', 'h3'].map((id) =>
-    makeNode({ id, description: { hostname: id, tunnels: true }, status: { state: 'ready' } }),
+    makeNode({ id, description: { hostname: id }, status: { state: 'ready' } }),
   );
   const project = { name: 'photos', node: '', folder: '', containers: [], volumes: [] };
   const callNode: CallNode = async (node, _name, _request, { signal }) => {

@@ -185,7 +185,7 @@ test('nodes: a host that joins again is named before the backup, by its id if th
   const { world, disks, said, use } = await setUp({ backup_status: { last_good_at: formatRfc3339(0) } });
   await world.setNode('h1', 'down');
   disks.make('again:data', { mark: 'a' });
-  const object = makeNode({ id: 'again', status: { state: 'ready' }, description: { hostname: 'h1', tunnels: true } });
+  const object = makeNode({ id: 'again', status: { state: 'ready' }, description: { hostname: 'h1' } });
   await world.write({ action: 'create', kind: 'node', object });
   assert.match(said(), /h1 has joined with the data: go on with "swarm volume use data again"/);
   await use('again');

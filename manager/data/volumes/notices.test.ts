@@ -43,7 +43,7 @@ async function setUp(volume?: VolumeInput, onLoss: 'wait' | 'empty' = 'wait') {
       return () => world.view.tasks.get(id)!;
     },
     join: async (id: string, hostname = id) => {
-      const object = makeNode({ id, status: { state: 'ready' }, description: { hostname, tunnels: true } });
+      const object = makeNode({ id, status: { state: 'ready' }, description: { hostname } });
       await world.write({ action: 'create', kind: 'node', object });
       await pass();
     },

@@ -100,6 +100,3 @@ export function checkCallerLevel(features: FeatureDetector, level: number, { sub
 
 export const getNodeDisplayName = (node: Node): string => getNodeName(node) || node.id;
 const formatFeatureNames = (features: readonly Feature[]): string => features.map(({ name }) => name).join(', ');
-
-/** The value of `ClusterSpec.defaults` with which programs of 0.24.0 behave as this one does. */
-export const LAST_DEFAULTS = '0.24';

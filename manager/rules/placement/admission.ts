@@ -94,7 +94,7 @@ function checkService(view: StoreView, draft: StoreView, next: Service): void {
   if (!stored || !changesMounts(stored.spec, next.spec)) return;
   // Only `rebind` gives data up, and it begins an epoch.
   const gives_up_no_data = next.gives_up_no_data || next.data_epoch <= stored.data_epoch;
-  const [lacked] = findLackedData(draft, { ...next, gives_up_no_data, data_switch: null });
+  const [lacked] = findLackedData(draft, { ...next, gives_up_no_data });
   if (lacked && findLackedData(view, stored).length === 0)
     throw swarmError('OLDER_DATA', { changes: describeLackedData({ view }, lacked, next.spec) });
 }

@@ -76,7 +76,7 @@ async function findWorkers(
   return workers;
 }
 
-/** A node that is away, or of the last release, gives no answer. The copy's own reports decide then. */
+/** A node that is away gives no answer. The copy's own reports decide then. */
 async function isSilent({ options, signal }: StackOperationRun, task: Task): Promise<boolean> {
   try {
     const request = { containerId: getTaskContainerId(task) };

@@ -72,8 +72,8 @@ export function withStoppedServices(
 ): StackFollow {
   const { pause } = follow;
   if (pause?.cause !== 'stop') return follow;
-  // The pause of a manager of 0.24.0 names no services.
-  const awaited = pause.stopped_services.length + newlyStopped.length === 0 ? stopped : pause.stopped_services;
-  const stopped_services = [...new Set([...awaited, ...newlyStopped])].filter((id) => stopped.includes(id));
+  const stopped_services = [...new Set([...pause.stopped_services, ...newlyStopped])].filter((id) =>
+    stopped.includes(id),
+  );
   return { ...follow, pause: stopped_services.length === 0 ? null : { ...pause, stopped_services } };
 }

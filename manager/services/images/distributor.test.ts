@@ -74,7 +74,7 @@ async function setUp(t: TestContext, images: Record<string, ImageFinding>) {
     const platform = { os: 'linux', architecture: id in ARM ? 'aarch64' : 'x86_64' };
     const emulation = id in ARM ? (ARM[id] ?? null) : { architectures: [] };
     const object = makeNode({
-      ...{ id, status: { state: 'ready' }, description: { hostname: id, platform, emulation, tunnels: true } },
+      ...{ id, status: { state: 'ready' }, description: { hostname: id, platform, emulation } },
       ...(isManager && { spec: { role: 'manager' }, manager_status: {} }),
     });
     await store.update(() => [{ action: 'create', kind: 'node', object }]);

@@ -34,7 +34,7 @@ async function setUp(t: TestContext) {
   };
   const join = async (id: string, ...own: string[]): Promise<void> => {
     tags.set(id, own);
-    const description = { hostname: id, platform: { os: 'linux', architecture: 'x86_64' }, tunnels: true };
+    const description = { hostname: id, platform: { os: 'linux', architecture: 'x86_64' } };
     const role = id.startsWith('m') && { spec: { role: 'manager' as const }, manager_status: {} };
     const object = makeNode({ id, status: { state: 'ready' }, description, ...role });
     await store.update(() => [{ action: 'create', kind: 'node', object }]);

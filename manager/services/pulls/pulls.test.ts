@@ -39,7 +39,6 @@ async function setUp(t: TestContext, full: string[] = []) {
     const description = {
       hostname: id,
       platform: { os: 'linux', architecture: 'x86_64' },
-      tunnels: true,
       feature_level,
     };
     const role = id === 'm1' && { spec: { role: 'manager' as const }, manager_status: {} };

@@ -107,7 +107,7 @@ async function setUp(t: TestContext, { isOn = true } = {}) {
       version: '3.2.11',
     };
     const platform = { os: 'linux', architecture: 'x86_64' };
-    const description = { hostname: id, platform, tunnels: true, feature_level: FEATURE_LEVEL, proxy };
+    const description = { hostname: id, platform, feature_level: FEATURE_LEVEL, proxy };
     const role = id.startsWith('m') && { spec: { role: 'manager' as const }, manager_status: {} };
     const object = makeNode({ id, status: { state: 'ready' }, description, ...role });
     return write({ action: 'create', kind: 'node', object });

@@ -284,7 +284,7 @@ export interface BackupCalls {
   'backup-clock': { request: Record<string, never>; result: { time: string } };
   /**
    * Frees unused space, and reads a part of the data, or all of it with `whole`. `damage` is "" if the check passes.
-   * With `isBrief`, it does so only if files of the repository are missing. A node of 0.24.0 always does.
+   * With `isBrief`, it does so only if files of the repository are missing.
    */
   'backup-check': {
     request: PooledRequest & DeferrableRequest & { repository: ResticRepository; whole?: boolean; isBrief?: boolean };

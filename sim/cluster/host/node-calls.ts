@@ -64,7 +64,7 @@ export class NodeCalls {
       ...promotionCalls(servers, observer),
       'archive-command': (request, host) => runScript(servers, host, request),
       'backup-save-memory': ({ containerId }, host) => ({ obstacle: this.saveMemory(host, containerId) }),
-      // A rehearsal then waits for the reports of its copy, as with a node of the last release.
+      // A rehearsal then waits for the reports of its copy, as with a node that does not answer.
       'task-listens': () => ({ isSilent: false }),
       ...logCalls,
       ...previewCalls,

@@ -68,7 +68,7 @@ export class PlacementManagers {
     const host_paths =
       storage === 'volume' ? [] : [{ path: FOLDER, content: 'empty' as const, shared: storage === 'shared' }];
     const nodes = NODES.map((id) => {
-      const description = { hostname: id, tunnels: true, feature_level: FEATURE_LEVEL };
+      const description = { hostname: id, feature_level: FEATURE_LEVEL };
       return makeNode({ id, description, status: { state: 'ready' }, host_paths });
     });
     const record = makeVolume({ id: VOLUME, name: VOLUME, services: [...SERVICES], in_use: true, generation: 1 });

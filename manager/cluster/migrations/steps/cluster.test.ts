@@ -4,14 +4,13 @@ import { makeCluster } from '../../../../proto/objects.js';
 import { migrateObjects } from '../testing/migrate.js';
 
 test('migrations: the defaults of a cluster become those of a new one, and a chosen on_loss stays', async () => {
-  for (const [feature_level, on_loss, expected] of [
-    [23, 'inherit', ['0.24', 'wait']],
-    [24, 'inherit', ['0.24', 'wait']],
-    [24, 'empty', ['0.24', 'empty']],
+  for (const [on_loss, expected] of [
+    ['inherit', 'wait'],
+    ['empty', 'empty'],
   ] as const) {
-    const object = makeCluster({ id: 'c', feature_level, spec: { defaults: '0.17', on_loss } });
-    const spec = (await migrateObjects([{ action: 'create', kind: 'cluster', object }])).cluster()?.spec;
-    assert.deepEqual([spec?.defaults, spec?.on_loss], expected);
+    const object = makeCluster({ id: 'c', spec: { on_loss } });
+    const view = await migrateObjects([{ action: 'create', kind: 'cluster', object }]);
+    assert.equal(view.cluster()?.spec.on_loss, expected);
   }
 });
 

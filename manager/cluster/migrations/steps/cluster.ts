@@ -1,22 +1,16 @@
 /** Migrations of the cluster object. */
 import { hash } from 'node:crypto';
 import { buildIngressNetwork } from '../../../rules/networks/ingress.js';
-import { LAST_DEFAULTS } from '../../../rules/objects/levels.js';
 import { findIngress } from '../../../store/references.js';
 import type { StoreChange } from '../../../store/types.js';
 import { planRewrites, type Migration } from '../migration.js';
 
-/**
- * Shows clients of 0.24.0 how the swarm behaves. It waits until no manager can return to that version, since
- * `swarm upgrade` checks the earlier values, and a rollback must find them.
- */
+/** A swarm that has never chosen `--on-loss` gets the default of a new one. */
 export const CLUSTER_DEFAULTS: Migration = {
   name: 'the defaults of the cluster',
   plan: planRewrites({
-    cluster: (cluster) => {
-      const on_loss = cluster.spec.on_loss === 'inherit' ? 'wait' : cluster.spec.on_loss;
-      return { ...cluster, spec: { ...cluster.spec, defaults: LAST_DEFAULTS, on_loss } };
-    },
+    cluster: (cluster) =>
+      cluster.spec.on_loss === 'inherit' ? { ...cluster, spec: { ...cluster.spec, on_loss: 'wait' } } : cluster,
   }),
 };
 

@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { silentLog } from '../../../../lib/log.js';
+import { locateHostPath } from '../../../../model/dataset/reports.js';
+import { listUses } from '../../../../model/dataset/use.js';
 import { listWriters } from '../../../../model/dataset/writers.js';
+import { formatLocation } from '../../../../model/directories/write-records.js';
 import { makeNode, makeService } from '../../../../proto/objects.js';
 import { mounting } from '../../../testing/host-path-cluster.js';
 import { specOf } from '../../../testing/volume-cluster.js';
@@ -34,4 +37,36 @@ test('datasets: the owners of folders and the databases of services move into th
   );
   const earlier = view.nodes.get('h2')?.host_paths.filter(({ written, services }) => written || services.length > 0);
   assert.deepEqual([earlier, view.services.get('s')?.database_mounts], [[], []]);
+});
+
+test('datasets: only the directories that the last switch of a service names are given up', async () => {
+  const { store, view, clock } = await VolumeStore.open();
+  const paths = ['/srv/accepted', '/srv/rolled-back', '/srv/unnamed', '/srv/db'];
+  const write_records = paths.map((path, index) => ({ service: 'db', target: '/0', path, epoch: index + 1 }));
+  const given_up = paths
+    .slice(0, 2)
+    .map((path, index) => ({ directory: formatLocation(locateHostPath(path)), unless_ready: index === 1 }));
+  const spec = specOf('db', mounting(['/srv/db']));
+  const node = view.nodes.get('h2');
+  await store.update(
+    () => [
+      {
+        action: 'update',
+        kind: 'node',
+        object: makeNode({ ...node, description: { ...node?.description, write_records } }),
+      },
+      {
+        action: 'create',
+        kind: 'service',
+        object: makeService({ id: 's', spec, data_epoch: 4, data_switch: { given_up } }),
+      },
+    ],
+    { isMigration: true },
+  );
+  await runMigrations({ migrations: [DATASETS], store, clock, log: silentLog });
+  assert.deepEqual(
+    Object.fromEntries(listUses(view.datasets.values()).map(({ path, given_up_epoch }) => [path, given_up_epoch])),
+    { '/srv/accepted': 4, '/srv/rolled-back': 0, '/srv/unnamed': 0, '/srv/db': 0 },
+  );
+  assert.partialDeepStrictEqual(view.services.get('s'), { data_switch: null, gives_up_no_data: true });
 });

@@ -38,10 +38,6 @@ export function buildProxyRecord(view: StoreView): ProjectedRecord {
     trusted_networks: cluster?.spec.proxy?.trusted_networks ?? [],
     acme_thumbprint: findAcmeAccount(cluster, view.issuers.values())?.thumbprint ?? '',
     maintenance: cluster?.maintenance ?? [],
-    // Only agents of feature level 23 read these three.
-    compresses: true,
-    cancels_requests: true,
-    uses_http1_websockets: true,
   };
   return { group: PROXY, kind: 'proxies', value };
 }
@@ -59,7 +55,6 @@ export function buildRouteRecords(service: Service, view: StoreView, awaitedServ
   const stack = routes.some((route) => route.log_requests) ? (labels[STACK_LABEL] ?? '') : '';
   const value = {
     key: service.id,
-    guarded_id: '',
     name,
     stack,
     routes: [...routes],

@@ -271,7 +271,6 @@ test('networks: rewording a sentence changes the output of a check, but not its 
     const result = dispatcher.checks.verifyAll();
     await clock.advance(0);
     const check = must(told.agent.got.findLast(({ network_check }) => network_check)?.network_check, 'a check');
-    assert.ok(check.wants_coded_facts, 'a node of feature level 23 would otherwise send no facts that count');
     const empty = { check_id: check.check_id, sequence: 99, err: '', listeners: [], notes: ['a note'], paths: [] };
     told.agent.session.receive({ network_report: { ...empty, coded_facts } });
     const { missing, surplus, notes } = must(

@@ -48,7 +48,6 @@ async function withdrawing() {
 
 test('a node’s withdrawal is confirmed when all nodes in its networks have it in force', async () => {
   const { dispatcher, clock, one, two, isConfirmed } = await withdrawing();
-  assert.ok(one.got[0]?.welcome?.confirms_withdrawals);
   acknowledge(one);
   await clock.advance(limits.endpoint_settle_ms);
   assert.ok(!isConfirmed(), 'n2 may still send connections');

@@ -47,7 +47,6 @@ const settingsDiffRules = message<ClusterSpec & Pick<Cluster, 'feature_level'>>(
     list(({ protocol }) => protocol),
   ),
   network_encryption: at('encryption', withDefault('unset', always)),
-  defaults: hidden,
   on_loss: at('on_loss', withDefault('inherit', always)),
   proxy: message({ image: at('proxy_image'), trusted_networks: at('proxy_trusted') }),
   acme: message({

@@ -27,7 +27,6 @@ export interface ClusterSpecInput {
   'acme'?: (_swarm_v1_AcmeSettingsInput | null);
   'log_retention'?: (_swarm_v1_LogRetentionInput | null);
   'network_encryption'?: (_swarm_v1_Encryption_ModeInput);
-  'defaults'?: (string);
   'down_after'?: (number | string | Long);
   'default_backups_off'?: (boolean);
   '_task_history_retention_limit'?: "task_history_retention_limit";
@@ -52,7 +51,6 @@ export interface ClusterSpec {
   'acme': (_swarm_v1_AcmeSettings | null);
   'log_retention': (_swarm_v1_LogRetention | null);
   'network_encryption': (_swarm_v1_Encryption_Mode);
-  'defaults': (string);
   'down_after'?: (number);
   'default_backups_off'?: (boolean);
 }

@@ -6,12 +6,10 @@ export interface IssueNodeCertificateRequestInput {
   'token'?: (string);
   'csr'?: (Buffer | Uint8Array | string);
   'availability'?: (_swarm_v1_NodeSpec_AvailabilityInput);
-  'takes_chain'?: (boolean);
 }
 
 export interface IssueNodeCertificateRequest {
   'token': (string);
   'csr': (Buffer);
   'availability': (_swarm_v1_NodeSpec_Availability);
-  'takes_chain': (boolean);
 }

@@ -23,7 +23,6 @@ export interface NodeDescriptionInput {
   'tls_info'?: (_swarm_v1_TlsInfoInput | null);
   'shortcomings'?: (string)[];
   'notice'?: (string);
-  'tunnels'?: (boolean);
   'wireguard_key'?: (string);
   'swarm_version'?: (string);
   'network_problem'?: (string);
@@ -53,7 +52,6 @@ export interface NodeDescription {
   'tls_info': (_swarm_v1_TlsInfo | null);
   'shortcomings': (string)[];
   'notice': (string);
-  'tunnels': (boolean);
   'wireguard_key': (string);
   'swarm_version': (string);
   'network_problem': (string);

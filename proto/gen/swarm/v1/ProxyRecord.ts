@@ -10,9 +10,6 @@ export interface ProxyRecordInput {
   'maintenance'?: (_swarm_v1_MaintenanceInput)[];
   'pinned_image'?: (string);
   'node_images'?: ({[key: string]: string});
-  'compresses'?: (boolean);
-  'cancels_requests'?: (boolean);
-  'uses_http1_websockets'?: (boolean);
 }
 
 export interface ProxyRecord {
@@ -23,7 +20,4 @@ export interface ProxyRecord {
   'maintenance': (_swarm_v1_Maintenance)[];
   'pinned_image': (string);
   'node_images': ({[key: string]: string});
-  'compresses': (boolean);
-  'cancels_requests': (boolean);
-  'uses_http1_websockets': (boolean);
 }

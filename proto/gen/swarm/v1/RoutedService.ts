@@ -11,7 +11,6 @@ export interface RoutedServiceInput {
   'sticky'?: (boolean);
   'canary_percent'?: (number);
   'stack'?: (string);
-  'guarded_id'?: (string);
   'user_lists'?: (_swarm_v1_UserListInput)[];
   'expects_task'?: (boolean);
   'drain'?: (number | string | Long);
@@ -27,7 +26,6 @@ export interface RoutedService {
   'sticky': (boolean);
   'canary_percent'?: (number);
   'stack': (string);
-  'guarded_id': (string);
   'user_lists': (_swarm_v1_UserList)[];
   'expects_task': (boolean);
   'drain': (number);

@@ -11,7 +11,6 @@ import type { ConfinementInput as _swarm_v1_ConfinementInput, Confinement as _sw
 import type { RunInput as _swarm_v1_RunInput, Run as _swarm_v1_Run } from '../../swarm/v1/Run.js';
 import type { OwnerTaskInput as _swarm_v1_OwnerTaskInput, OwnerTask as _swarm_v1_OwnerTask } from '../../swarm/v1/OwnerTask.js';
 import type { MemberWaitInput as _swarm_v1_MemberWaitInput, MemberWait as _swarm_v1_MemberWait } from '../../swarm/v1/MemberWait.js';
-import type { DataSwitchInput as _swarm_v1_DataSwitchInput, DataSwitch as _swarm_v1_DataSwitch } from '../../swarm/v1/DataSwitch.js';
 import type { TaskDrainingInput as _swarm_v1_TaskDrainingInput, TaskDraining as _swarm_v1_TaskDraining } from '../../swarm/v1/TaskDraining.js';
 import type { AnonymousMountInput as _swarm_v1_AnonymousMountInput, AnonymousMount as _swarm_v1_AnonymousMount } from '../../swarm/v1/AnonymousMount.js';
 import type { Long } from '@grpc/proto-loader';
@@ -130,7 +129,6 @@ export interface TaskInput {
   'awaited_member'?: (_swarm_v1_MemberWaitInput | null);
   'prepared_ahead'?: (boolean);
   'data_epoch'?: (number | string | Long);
-  'data_switch'?: (_swarm_v1_DataSwitchInput | null);
   'former_name'?: (string);
   'shares_tmpfs'?: (boolean);
   'reports_listener'?: (boolean);
@@ -187,7 +185,6 @@ export interface Task {
   'awaited_member': (_swarm_v1_MemberWait | null);
   'prepared_ahead': (boolean);
   'data_epoch': (number);
-  'data_switch': (_swarm_v1_DataSwitch | null);
   'former_name': (string);
   'shares_tmpfs': (boolean);
   'reports_listener': (boolean);
