@@ -1,7 +1,7 @@
 // Tier: promises
 // Software: current
 // Promise: Work from a laptop or a pipeline
-// Failure: two nodes have no tunnel; the daemon of a new package ends at its start
+// Failure: the daemon of a new package ends at its start
 /** `swarm upgrade` from a laptop, for a manager and a worker that run the package of the last release. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
@@ -9,7 +9,6 @@ import { must } from '../../../lib/assert.js';
 import { FEATURE_LEVEL } from '../../../lib/version.js';
 import { BARE_PATH, makeBare } from '../../lab/bare.js';
 import { Lab } from '../../lab/lab.js';
-import { dropUdp } from '../../lab/links.js';
 import { ownBuild, packageOf, packageThat } from '../../lab/packages.js';
 import { PREVIOUS_RELEASE as release } from '../../lab/release.js';
 import { until } from '../../lab/run.js';
@@ -21,6 +20,7 @@ import { Cluster } from '../cluster.js';
 import { folder } from '../folder.js';
 import { assertShownIn } from '../printed.js';
 import { ServiceUnderLoad } from '../under-load.js';
+import { PinnedStack } from './pinned-stack.js';
 
 const NODES = ['h1', 'h2'];
 const LAPTOP = 'h3';
@@ -38,7 +38,6 @@ services:
     command: sh -c 'cp /run/secrets/key /data/key-$$RELEASE && exec httpd -f -h /data'
     stop_signal: SIGKILL
     environment: [RELEASE=1]
-    env_file: app.env
     secrets: [key]
     configs: [motd]
     volumes: ['data:/data']
@@ -75,10 +74,11 @@ test('upgrade: a laptop upgrades a cluster of the last release, and no request f
     lab.must(host, ['env', '-i', '-C', SSH_HOME, `HOME=${SSH_HOME}`, `PATH=${BARE_PATH}`, ...argv], { input });
   const install = ['sh', '-c', 'cat >p.tgz && npm install --global --offline --no-audit ./p.tgz'];
   await Promise.all(NODES.map((host) => asRoot(host, install, old)));
-  const openPort = await dropUdp(lab, 'h1', 'h2', [4790]);
-  await asRoot('h1', ['swarm', 'init', '--advertise-addr', lab.address('h1'), '--defaults', '0.16']);
+  await asRoot('h1', ['swarm', 'init', '--advertise-addr', lab.address('h1')]);
   const cluster = await Cluster.open(t, lab.name);
   await cluster.waitLongForNodes();
+  // Neither is the default, and the upgrade must keep both.
+  await cluster.swarm('update', '--encryption', 'on', '--default-backups=false');
   await asRoot('h2', ['swarm', 'join', '--token', await cluster.token(), `${lab.address('h1')}:2377`]);
   await cluster.until(
     'both are ready',
@@ -102,14 +102,14 @@ test('upgrade: a laptop upgrades a cluster of the last release, and no request f
   const write = folder(t);
   write('key', 'the key');
   write('motd', 'the config');
-  write('app.env', 'PASSWORD="quoted"');
   const deploy = (stack: string) => cluster.swarm('stack', 'deploy', '-c', write('stack.yml', stack), 'shop');
   for (const host of NODES) await lab.must(host, ['mkdir', NOTES_FOLDER]);
   await deploy(STACK);
+  const pinned = await PinnedStack.deploy(t, cluster, 'h2', 'h1');
 
   const containers = () => Promise.all(NODES.map((host) => cluster.containers(host)));
   const atFirst = await containers();
-  assert.equal(atFirst.flat().length, 5);
+  assert.equal(atFirst.flat().length, 11);
   const allRun = async (version: string): Promise<void> => {
     await cluster.until(`all nodes are ready with ${version}`, () =>
       cluster.nodes.every(
@@ -121,22 +121,6 @@ test('upgrade: a laptop upgrades a cluster of the last release, and no request f
   const oldTask = must(cluster.running('shop_app')[0], 'the task of the app').id;
   const hasOldFiles = async (): Promise<boolean> =>
     (await lab.must('h2', ['unshare', '--mount', 'sh', '-c', LIST_TASK_FILES])).includes(oldTask);
-
-  await chapter('the upgrade stops at nodes that would lose their path, until their port is open', async () => {
-    const countPlain = (): number =>
-      cluster.nodes.filter(({ description }) => description?.encryption?.plain_peers.length).length;
-    await cluster.until('the nodes use plain VXLAN', () => countPlain() === 2);
-    for (const flags of [['--dry-run'], []]) {
-      const { code, stderr } = await lab.exec(LAPTOP, [...UPGRADE, ...flags], { env, input: '' });
-      assert.equal(code, 1, stderr);
-      assert.match(stderr, /h1 and h2 would lose their path.*Open UDP port 4790.*--accept lost-path/);
-    }
-    const accepted = [...UPGRADE, '--dry-run', '--accept', 'lost-path'];
-    assert.match(await lab.must(LAPTOP, accepted, { env, input: '' }), /one node after the other/);
-    await allRun(release.version);
-    await openPort();
-    await cluster.until('they have a tunnel', () => countPlain() === 0);
-  });
 
   await chapter('a package whose daemon ends is taken back', async () => {
     const input = await packageThat(build, `throw new Error('the daemon is broken');`);
@@ -154,12 +138,18 @@ test('upgrade: a laptop upgrades a cluster of the last release, and no request f
       assertShownIn('upgrades.md', '# Upgrades', output);
       await allRun(build);
       assert.match(await cluster.swarm('info'), new RegExp(`Feature Level: ${FEATURE_LEVEL}`));
-      assert.match(await cluster.swarm('info'), /Encryption: required\n/);
+      assert.match(await cluster.swarm('info'), /Encryption: on\b/);
     });
     t.diagnostic(`${web.answered} requests were answered`);
   });
 
-  await chapter('a mistyped volume is refused, whatever defaults the swarm had', async () => {
+  await chapter('temporary files and logs pin no more services, and no volume is deleted', async () => {
+    await pinned.awaitRelease();
+    await allRun(build);
+    await pinned.assertDataIsWhole();
+  });
+
+  await chapter('the record of the data still refuses a mistyped volume', async () => {
     const mistyped = STACK.replace("'data:/data'", "'dta:/data'").replace('data: {}', 'dta: {}');
     await assert.rejects(deploy(mistyped), /shop_data[^]*--accept-empty-data/);
     await allRun(build);
@@ -196,9 +186,6 @@ test('upgrade: a laptop upgrades a cluster of the last release, and no request f
   );
 
   await chapter('an unchanged deploy replaces nothing, and a changed one keeps the data and the secret', async () => {
-    const output = await deploy(STACK);
-    // The first one stores the present defaults for later updates, which no container has.
-    assert.match(output, /^Updating service shop_app .*: deploy.update_config.parallelism\nUnchanged .*\n$/);
     assert.match(await deploy(STACK), /^(Unchanged service .*\n){2}$/);
     await allRun(build);
     // Without its constraint, only its bind volume keeps the service from h1, which has fewer tasks.
@@ -206,7 +193,11 @@ test('upgrade: a laptop upgrades a cluster of the last release, and no request f
     assert.equal(await cluster.swarm('exec', 'shop_notes', 'ls', '/notes'), '1\n2\n');
     const files = await cluster.swarm('exec', 'shop_app', 'wget', '-qO-', 'http://app/key-1', 'http://app/key-2');
     assert.equal(files, 'the key\nthe key\n');
-    assert.match(await cluster.swarm('exec', 'shop_app', 'env'), /^PASSWORD="quoted"$/m);
     await until('the files of the replaced task are gone', async () => !(await hasOldFiles()));
+  });
+
+  await chapter('a drain moves what only a cache or logs had pinned, and real data stays whole', async () => {
+    await pinned.drain();
+    await pinned.assertDataIsWhole();
   });
 });

@@ -46,7 +46,13 @@ test('standby upgrade: operations under way end well, and a failover loses no co
   const mail = await Ledger.start(t, cluster, 'mail', { on: 'h4' });
   const wiki = await Ledger.start(t, cluster, 'wiki', { on: 'h5' });
   const sets = folder(t)('sets.yml', 'x-backup: { to: vault }');
-  await cluster.swarm(...wiki.deployment({ settings: { 'x-backup': GATED_DUMP } }), '-c', sets);
+  await cluster.swarm(
+    ...wiki.deployment({ settings: { 'x-backup': GATED_DUMP } }),
+    '-c',
+    sets,
+    '--accept',
+    'rarer-backups',
+  );
   const backedUp = wiki.confirmed;
   await cluster.swarm('stack', 'backup', 'wiki');
   await wiki.writes();

@@ -68,7 +68,7 @@ test('two hosts: an upgrade, WireGuard, a move, NFS, a backup set and a power cu
     assert.deepEqual(await shop.visit('h1', 'data', 'old'), ['old']);
   });
 
-  await chapter('an upgrade keeps the container and its secret, and completes the unit', async () => {
+  await chapter("an upgrade keeps the container, its secret and the unit's settings", async () => {
     const container = await h1.run(FIND_CONTAINER);
     await user.type('cat >swarm-ts.tgz; npm install -g ./swarm-ts.tgz', await packageWith());
     await shop.swarm('upgrade --yes --timeout 15m');
