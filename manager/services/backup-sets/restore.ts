@@ -11,6 +11,7 @@ import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { hasStackPrefix } from '../../../model/access/volume-owners.js';
 import { getServiceImage, isSameImage } from '../../../model/app-upgrade/definition.js';
+import { listDockerServices } from '../../../model/revision/docker-services.js';
 import { isRevisionInProgress, findLastRequestedRevision } from '../../../model/revision/stack-history.js';
 import { computeMaxStopTime } from '../../../model/route/drain.js';
 import { lacksVolumes, formatMissingVolumes, isPartialSet } from '../../../model/stack/partial-set.js';
@@ -326,7 +327,13 @@ function createRestoreDeploy(
   // stack are stopped.
   steps.sort((a, b) => Number(b.removes) - Number(a.removes) || Number(a.stopped) - Number(b.stopped));
   const sources = findRestoredSources(moment.view, stack, set);
-  const revision = { ...requested, steps, sources, confinements: collectConfinements(services) };
+  const revision = {
+    ...requested,
+    steps,
+    sources,
+    confinements: collectConfinements(services),
+    docker_services: listDockerServices(services),
+  };
   return changes.map((change) => (change.object === requested ? writeRevision('create', revision) : change));
 }
 

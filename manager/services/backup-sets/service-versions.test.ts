@@ -133,6 +133,19 @@ test('in a new swarm, a restored task has the host name under which its data was
   );
 });
 
+test("in a new swarm, a service of Docker's client is restored as one", async () => {
+  const old = await release([service('web:1', WITH_DATA), service('api:1')]);
+  const object = { ...old.cluster.view.services.byName('shop_web')!, docker_semantics: true };
+  await old.cluster.change({ action: 'update', kind: 'service', object });
+  assert.match(await old.backUp(), /^succeeded/);
+  const { world } = await openCluster('new');
+  for (const [name, snapshots] of old.nodes.repositories) world.nodes.repositories.set(name, snapshots);
+  await world.beginRestore();
+  assert.match(await world.result(), /^succeeded/);
+  const flags = ['shop_web', 'shop_api'].map((name) => world.cluster.view.services.byName(name)?.docker_semantics);
+  assert.deepEqual(flags, [true, false]);
+});
+
 test('while canaries wait, the set has the stable version', async () => {
   const canary = { canary: { tasks: 1 } };
   const world = await release([service('web:1', canary)], [service('web:2', canary)]);

@@ -236,7 +236,7 @@ function findRestoreObstacle(
  */
 function buildService(context: SelectionContext, choice: VersionChoice): Service {
   const { service } = choice;
-  const { id, stopped } = service;
+  const { id, stopped, docker_semantics } = service;
   // After a failed deploy, the reverse proxy still serves the earlier HTTP routes, so those are stored.
   const spec = { ...service.spec, routes: getServedRoutes(service) };
   if (choice.kind !== 'earlier')
@@ -244,6 +244,7 @@ function buildService(context: SelectionContext, choice: VersionChoice): Service
       id,
       spec,
       stopped,
+      docker_semantics,
       confinement: service.confinement,
       run_skipped: hasJobCompleted(context, service),
     });
@@ -256,6 +257,7 @@ function buildService(context: SelectionContext, choice: VersionChoice): Service
       ...(service.former_routes?.are_served && { routes: spec.routes }),
     },
     stopped,
+    docker_semantics,
     confinement: version.confinement ?? service.confinement,
     run_skipped: canSkipOnRollback(context.specs, spec),
   });

@@ -5,6 +5,7 @@
 import { parseTime, formatRfc3339 } from '../../../lib/clock.js';
 import { evaluateConvergence } from '../../../model/convergence/converge.js';
 import { hasSucceeded } from '../../../model/convergence/checker.js';
+import { listDockerServices } from '../../../model/revision/docker-services.js';
 import {
   hasVersion,
   isSameStack,
@@ -63,6 +64,7 @@ export function captureFoundState(
     cause: 'found',
     services,
     confinements: collectConfinements(liveServices),
+    docker_services: listDockerServices(liveServices),
     state: firstUnproven ? 'failed' : 'succeeded',
     message: firstUnproven ? `service ${firstUnproven} did not run well` : '',
     unproven,

@@ -11,6 +11,7 @@ import { formatRfc3339 } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { deriveFolderVersions } from '../../../model/project/folder-versions.js';
+import { listDockerServices } from '../../../model/revision/docker-services.js';
 import {
   isRevisionInProgress,
   findRemovalAfter,
@@ -32,7 +33,7 @@ import { listStackServices, withLogin } from './stack.js';
  */
 export function planServiceRemoval(moment: StoreMoment, object: Service, author: string): StoreChange[] {
   const { view } = moment;
-  const { id, spec, stopped, confinement } = object;
+  const { id, spec, stopped, confinement, docker_semantics } = object;
   const stack = spec.labels[STACK_LABEL] ?? '';
   const removal: StoreChange = { action: 'remove', kind: 'service', object };
   if (stack === '') return [removal];
@@ -45,7 +46,7 @@ export function planServiceRemoval(moment: StoreMoment, object: Service, author:
    * for a service that a non-admin user has deployed.
    */
   const content = {
-    service: makeService({ id, spec, spec_version, stopped, confinement }),
+    service: makeService({ id, spec, spec_version, stopped, confinement, docker_semantics }),
     ran_well: isServiceStable(moment, object),
   };
   /**
@@ -109,6 +110,7 @@ function recordStackRemoval(
     author,
     ended_at: formatRfc3339(now),
     logins: collectLogins(target, services),
+    docker_services: listDockerServices(services),
     removal: {
       target: target.number,
       replicas: Object.fromEntries(

@@ -13,6 +13,7 @@ import { STACK_LABEL } from '../../../model/labels.js';
 import { checkAnswered, decodeConsent, isAnyAccepted } from '../../../model/questions/consent.js';
 import type { Question } from '../../../model/questions/question.js';
 import { sanitizeCommit } from '../../../model/revision/commit.js';
+import { listDockerServices } from '../../../model/revision/docker-services.js';
 import { validateRollbackWithin } from '../../../model/revision/rollback-within.js';
 import { findDeploySources } from '../../../model/revision/sources.js';
 import {
@@ -143,6 +144,7 @@ export function acceptDeploy(
   const drafted = createStackRevision(stack, nextNumber + untrackedRevisions.length, {
     ...content,
     confinements: { ...content.confinements, ...Object.fromEntries(confinements) },
+    docker_services: listDockerServices(liveServices),
     author,
     name: getReleaseName(request, history),
     commit: sanitizeCommit((rollbackTarget ?? request).commit),

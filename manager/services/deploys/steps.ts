@@ -10,6 +10,7 @@ import { limits } from '../../../lib/limits.js';
 import { isServiceGone } from '../../../model/convergence/observed.js';
 import type { ProposedServices } from '../../../model/dataset/comparison.js';
 import { isAutomaticRollback } from '../../../model/revision/automatic.js';
+import { listFormerDockerServices } from '../../../model/revision/docker-services.js';
 import { hasVersionSucceeded, findRemovalAfter } from '../../../model/revision/stack-history.js';
 import { isSameVersion } from '../../../model/revision/version.js';
 import { isAssetJob } from '../../../model/service/asset-jobs.js';
@@ -165,9 +166,11 @@ function planServiceWrites(
   const skipsRun = isDone && canSkipOnRollback(revision.services, spec);
   const restoreOptions = { ...attribution, skipsRun, isAutomatic: isAutomaticRollback(revision) };
   if (!live) {
+    const isNew = revision.cause === 'deployed' && !isRestoreRevision(view, revision);
     return buildServiceCreation(context, context.newId(), withLogin(spec, registryLogin), {
       ...restoreOptions,
-      mayInheritData: revision.cause === 'deployed' && !isRestoreRevision(view, revision),
+      mayInheritData: isNew,
+      hasDockerSemantics: !isNew && listFormerDockerServices(view.stackRevisions, [spec]).length > 0,
       isStopped: step.stopped,
       restoredHostnames: step.restored_hostnames,
     });

@@ -1,6 +1,7 @@
 /** Asks about volumes that would have other data than their file suggests. */
 import { hasStackPrefix } from '../../../model/access/volume-owners.js';
 import { createQuestion } from '../../../model/questions/question.js';
+import { listFormerDockerServices } from '../../../model/revision/docker-services.js';
 import { listMountedVolumes } from '../../../model/stack/own-volumes.js';
 import { writesToVolume } from '../../../model/volume/names.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
@@ -38,9 +39,13 @@ export const findUnrestoredBackups: QuestionRule = ({ deploy }, { view }) => {
   return [createQuestion('EMPTY_DATA', [deploy.stack], text)];
 };
 
-export const findSplitData: QuestionRule = ({ services, removed, deploy, hasDockerSemantics }, { view }) => {
+export const findSplitData: QuestionRule = (
+  { services, removed, deploy, hasDockerSemantics, isRollback },
+  { view },
+) => {
   const specs = services.map(({ spec }) => spec);
-  const docker_services = hasDockerSemantics ? specs.map(({ name }) => name) : [];
+  const returning = isRollback ? listFormerDockerServices(view.stackRevisions, specs) : [];
+  const docker_services = hasDockerSemantics ? specs.map(({ name }) => name) : returning;
   return selectQuestions(
     listSplitRisks(view, { specs, remove_services: removed, orphans: deploy?.orphans ?? [], docker_services }),
   );

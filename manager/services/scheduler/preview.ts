@@ -48,6 +48,8 @@ export interface SchedulingPreviewInput {
   is_rollback?: boolean | undefined;
   /** The names of new services that are created stopped. */
   stopped_services?: { values: readonly string[] } | null | undefined;
+  /** The names of new services that get `docker_semantics`. */
+  docker_services?: readonly string[];
 }
 
 /** Changes nothing. Returns one entry for each spec, and then one for each removed service. */
@@ -146,7 +148,7 @@ function hasAllTasks(forecast: Forecast, { id, spec }: Service): boolean {
 /** Returns the service as it would be stored with the spec. */
 function buildProposedService(
   view: StoreView,
-  { remove_services, skips_jobs, stopped_services }: SchedulingPreviewInput,
+  { remove_services, skips_jobs, stopped_services, docker_services = [] }: SchedulingPreviewInput,
   spec: ServiceSpec,
   index: number,
 ): Service {
@@ -161,7 +163,8 @@ function buildProposedService(
   const stopped =
     stopped_services?.values.includes(spec.name) ||
     joinsStoppedStack(spec, view.services.byStack(spec.labels[STACK_LABEL] ?? ''));
-  return makeService({ id: `preview-${index + 1}`, stopped, ...fields });
+  const docker_semantics = docker_services.includes(spec.name);
+  return makeService({ id: `preview-${index + 1}`, stopped, docker_semantics, ...fields });
 }
 
 /**
