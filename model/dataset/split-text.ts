@@ -5,7 +5,7 @@ import { isHostFolder, resolveDevice } from '../directories/directory.js';
 import { STACK_LABEL } from '../labels.js';
 import { getNodeName } from '../node/name.js';
 import { createQuestion } from '../questions/question.js';
-import { formatSetting } from '../service/label-settings.js';
+import { formatSetting, formatVolumeSetting } from '../service/label-settings.js';
 import type { Risk } from '../warnings/risk.js';
 import { createWarning } from '../warnings/warning.js';
 import type { SplitDirectory } from './split.js';
@@ -61,11 +61,11 @@ function formatAdvice({ kind, spec, mount, dataNodes, server }: SplitDirectory):
     const folder = mount.volume === '' ? source : directory.path;
     return `For a single copy of the data, use a named volume, or keep the service on one node with ${pin}. If all nodes have the same files there, give it ${formatSetting('x-shared-paths', [folder])}`;
   }
-  if (kind === 'excluded')
-    return 'With "x-shared: true" on the volume, they wait for it, and "swarm volume move" takes it along';
+  const share = formatVolumeSetting('x-shared', 'true', source);
+  if (kind === 'excluded') return `With ${share}, they wait for it, and "swarm volume move" takes it along`;
   const path = spec.task_template.container_spec.project_mounts.find(({ volume }) => volume === source)?.path;
   if (path !== undefined)
-    return `If they only read ${path}, mount it with ":ro". To let them share it on one node, add a top-level volume with "x-folder: ${path}" and "x-shared: true"`;
-  const sharing = `To let them share files on one node, give the volume "x-shared: true", or use --shared-volume ${source}`;
-  return kind === 'unwritten' ? `${sharing}. If they need no common data, say so with "x-shared: false"` : sharing;
+    return `If they only read ${path}, mount it with ":ro". To let them share it on one node, add a top-level volume with "x-folder: ${path}", and set ${share}`;
+  const sharing = `To let them share files on one node, set ${share}`;
+  return kind === 'unwritten' ? `${sharing}. If they need no common data, set it to false` : sharing;
 }

@@ -2,24 +2,30 @@
 import { formatRfc3339, type Millis } from '../../lib/clock.js';
 import { compareNaturally } from '../../lib/human.js';
 import type { DataAtRisk } from '../../proto/gen/swarm/v1/DataAtRisk.js';
-import type { Volume } from '../../proto/types.js';
+import type { ServiceSpec, Volume } from '../../proto/types.js';
+import { listLocalVolumes } from '../service/local-volumes.js';
 import { findLatestBackupAge, type BackupAge } from '../volume/backup-age.js';
 import { findBackupPlace, isBackupReachable, isBuiltIn, type BackupPlace } from '../volume/built-in.js';
+import { isDisposableVolume, listDataVolumes } from '../volume/default-copies.js';
 import { isTrueCopyLost, listFallbacks, type VolumeFallback } from '../volume/fallbacks.js';
 import { findRecordLabel, hasTaskData } from '../volume/host-folder.js';
 import { findMembership, listMemberVolumes } from '../volume/membership.js';
+import { buildFirstSlotTask } from '../volume/policy.js';
 import { createNodeNameLookup } from '../volume/refs.js';
 import { getRestorableSpan } from '../volume/restorable.js';
 import type { HealthContext, HealthView } from './problem.js';
 
-/** Returns the worst first. A volume that is lost already is a problem, and is left out. */
+/** Returns the worst first, and logs and caches last. A volume that is lost already is a problem, and is left out. */
 export function listDataAtRisk({ view }: Pick<HealthContext, 'view'>): DataAtRisk[] {
   const [nodeNames, keyNodeId] = [createNodeNameLookup(view), findOnlyNodeWithKeys(view)];
+  const disposableNames = listDisposableVolumes(Array.from(view.services.values(), ({ spec }) => spec));
+  const isDisposable = ({ name, policy }: Volume): boolean => disposableNames.has(name) || policy.on_loss === 'empty';
   return [...view.volumes.values()]
     .filter((volume) => volume.in_use && hasTaskData(volume) && !volume.has_driver && !isTrueCopyLost(volume, view))
     .map((volume) => assessVolume(volume, view))
     .sort(
       (a, b) =>
+        Number(isDisposable(a.volume)) - Number(isDisposable(b.volume)) ||
         Number(b.protection === 'none') - Number(a.protection === 'none') ||
         Number(a.asOf > b.asOf) - Number(a.asOf < b.asOf) ||
         compareNaturally(a.volume.id, b.volume.id),
@@ -35,6 +41,13 @@ export function listDataAtRisk({ view }: Pick<HealthContext, 'view'>): DataAtRis
       label: findRecordLabel(volume) ?? '',
       needs_manager_backup: place === 'another host' && volume.node_id === keyNodeId,
     }));
+}
+
+function listDisposableVolumes(specs: readonly ServiceSpec[]): Set<string> {
+  const sources = specs.flatMap((spec) =>
+    listLocalVolumes(spec.task_template).filter((source) => isDisposableVolume(buildFirstSlotTask(spec), source)),
+  );
+  return new Set(sources).difference(listDataVolumes(specs));
 }
 
 /** Returns the id of the node whose loss would leave nobody who can open the default backups. */

@@ -1,4 +1,5 @@
 /** The notes of `swarm status`. They may stand below "All is well", so each is a warning with a reason (see risks.ts). */
+import { warnAboutSharedHost } from '../warnings/shared-host.js';
 import { createWarning, type Warning } from '../warnings/warning.js';
 import { describeDetours } from './encryption.js';
 import { buildDegradationNotes } from './host-faults.js';
@@ -19,6 +20,7 @@ export function listNotes(context: HealthContext): Warning[] {
     ...describeDetours(view.cluster(), nodes).map((text) => createWarning('tunnel_detour', text)),
     ...buildDegradationNotes(nodes).map((text) => createWarning('node_degraded', text)),
     ...describeRestrictedProxies(nodes).map((text) => createWarning('proxy_restricted', text)),
+    ...[...view.services.values()].flatMap((service) => warnAboutSharedHost(service, view) ?? []),
     ...buildAlertingNotes(context).map((text) => createWarning('nobody_alerted', text)),
   ];
 }

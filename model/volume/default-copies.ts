@@ -3,7 +3,7 @@
  * than another: those for logs, caches and sessions, and those of replicas that Docker's client has created. The managers
  * store the result in `Service.separate_volumes`, so that it outlasts a scale to one replica or none. Pure.
  */
-import type { Service, ServiceSpec, Volume } from '../../proto/types.js';
+import type { Mount, Service, ServiceSpec, Volume } from '../../proto/types.js';
 import { isDatabasePath } from '../directories/servers.js';
 import { toWorkload, type WorkloadMount } from '../directories/sharing.js';
 import { isDisposablePath, isStorePath } from '../directories/stores.js';
@@ -11,7 +11,7 @@ import { isStatefulImage } from '../disruption/default-order.js';
 import { listLocalVolumes } from '../service/local-volumes.js';
 import { isSharedBy, isSoleUser, type SharingService } from './binding.js';
 import { hasBoundServices } from './copies.js';
-import { isNamedBySlot, resolveNodeIndependentVolumeName } from './names.js';
+import { isNamedBySlot, resolveNodeIndependentVolumeName, type MountingTask } from './names.js';
 import { buildFirstSlotTask } from './policy.js';
 import { isTaskCachePath } from './shadows.js';
 
@@ -39,7 +39,8 @@ export function decideSeparateVolumes(
   ];
   const needsOneCopy = (source: string): boolean =>
     asksForOneCopy(spec, source) || mayHoldDatabase(spec, source, facts);
-  const isDisposable = (source: string): boolean => !needsOneCopy(source) && isDisposableForAll(spec, source, facts);
+  const isDisposable = (source: string): boolean =>
+    isDisposableVolume(task, source) && !needsOneCopy(source) && !listDataVolumes(facts.listSpecs()).has(source);
   /** Replicas that stay on one node anyway gain nothing by copies, which a move of their data would leave behind. */
   const staysWithData = (): boolean =>
     sources.some(
@@ -57,24 +58,27 @@ export function decideSeparateVolumes(
   });
 }
 
-/** Whether the service uses the volume only for logs, caches or sessions, by its paths or its `x-cache-volumes`. */
-export function isDisposableVolume(spec: ServiceSpec, source: string): boolean {
-  const isDisposable = ({ target }: WorkloadMount): boolean =>
-    isTaskCachePath(buildFirstSlotTask(spec), target) ||
-    (isDisposablePath(target) && !isStorePath(spec.task_template.container_spec, target));
-  const mounts = listMounts(spec, source);
+/** Whether the task uses the volume only for logs, caches or sessions, by its paths or its `x-cache-volumes`. */
+export function isDisposableVolume(task: MountingTask, source: string): boolean {
+  const { container_spec: container } = task.spec;
+  const isDisposable = ({ target }: Mount): boolean =>
+    isTaskCachePath(task, target) || (isDisposablePath(target) && !isStorePath(container, target));
+  const mounts = container.mounts.filter((mount) => mount.source === source);
   return mounts.length > 0 && mounts.every(isDisposable);
 }
 
-/** One service may have at /tmp/files what another one keeps at /app/uploads. */
-const isDisposableForAll = (spec: ServiceSpec, source: string, { listSpecs }: CopyFacts): boolean =>
-  isDisposableVolume(spec, source) &&
-  [...listSpecs()]
-    .filter((other) => other.name !== spec.name && writesToSource(other, source))
-    .every((writer) => isDisposableVolume(writer, source));
-
-const writesToSource = ({ task_template }: ServiceSpec, source: string): boolean =>
-  task_template.container_spec.mounts.some((mount) => mount.source === source && !mount.read_only);
+/**
+ * Returns the volumes in which some service keeps more than logs, caches and sessions. One service may have at
+ * /tmp/files what another one writes to /app/uploads.
+ */
+export const listDataVolumes = (specs: Iterable<ServiceSpec>): Set<string> =>
+  new Set(
+    [...specs].flatMap((spec) =>
+      spec.task_template.container_spec.mounts.flatMap(({ source, read_only }) =>
+        read_only || isDisposableVolume(buildFirstSlotTask(spec), source) ? [] : source,
+      ),
+    ),
+  );
 
 /** These settings of a volume say that it has data, whatever its path. */
 const asksForOneCopy = ({ volumes }: ServiceSpec, source: string): boolean =>
@@ -85,24 +89,15 @@ const asksForOneCopy = ({ volumes }: ServiceSpec, source: string): boolean =>
   );
 
 /** Two replicas on one node would be two servers on the same files, and on two nodes they would diverge. */
-export function mayHoldDatabase(
-  spec: ServiceSpec,
-  source: string,
-  { hasDatabase }: Pick<CopyFacts, 'hasDatabase'>,
-): boolean {
-  const { image } = spec.task_template.container_spec;
-  return listMounts(spec, source).some(
-    (mount) =>
-      mount.mayConflict &&
-      (mount.dataPath !== undefined ||
-        isDatabasePath(mount.target) ||
-        isStatefulImage(image) ||
-        hasDatabase(spec.name, mount)),
-  );
+function mayHoldDatabase(spec: ServiceSpec, source: string, { hasDatabase }: CopyFacts): boolean {
+  const { container, mounts } = toWorkload(buildFirstSlotTask(spec), { spec });
+  const isDatabase = (mount: WorkloadMount): boolean =>
+    mount.dataPath !== undefined ||
+    isDatabasePath(mount.target) ||
+    isStatefulImage(container.image) ||
+    hasDatabase(spec.name, mount);
+  return mounts.some((mount) => mount.source === source && mount.mayConflict && isDatabase(mount));
 }
-
-const listMounts = (spec: ServiceSpec, source: string): WorkloadMount[] =>
-  toWorkload(buildFirstSlotTask(spec), { spec }).mounts.filter((mount) => mount.source === source);
 
 /** Sharing would serve only one of them. The copies of replicas become split when their service is scaled down. */
 export const hasSeveralCopies = (records: readonly Volume[]): boolean =>

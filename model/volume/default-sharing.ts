@@ -77,7 +77,7 @@ const isCacheOfOthers = ({ policy, services, in_use }: Volume, service: string):
   in_use && policy.on_loss === 'empty' && services.some((name) => name !== service);
 
 export interface SharingFacts extends CopyFacts {
-  cluster: Cluster | undefined;
+  cluster: Pick<Cluster, 'feature_level'> | undefined;
 }
 
 /** Returns the decisions for a service that gets this specification. `stored` is undefined for a new service. */
@@ -111,7 +111,7 @@ export function withSharing<Desired extends Pick<Service, 'spec'> & Partial<Desi
     // A revision stores its services one by one.
     const revision = view.stackRevisions.byStack(spec.labels[STACK_LABEL] ?? '').at(-1);
     const coming = revision?.state === 'applying' ? revision.services : [];
-    const specs = [...Array.from(view.services.values(), (service) => service.spec), ...coming, ...proposed];
+    const specs = [...Array.from(view.services.values(), (service) => service.spec), ...coming, ...proposed, spec];
     return new Map(specs.map((each) => [each.name, each])).values();
   };
   const facts: SharingFacts = {

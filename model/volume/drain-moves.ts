@@ -10,7 +10,7 @@ import { collectItems } from '../../lib/listing.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { MovePreview } from '../../proto/gen/swarm/v1/MovePreview.js';
 import type { MoveVolumeRequest } from '../../proto/gen/swarm/v1/MoveVolumeRequest.js';
-import type { Node, Volume } from '../../proto/types.js';
+import type { Node, Task, Volume } from '../../proto/types.js';
 import type { ClusterAccess } from '../cluster-access.js';
 import { formatForcedDrain } from '../convergence/drain-obstacles.js';
 import { getNodeName } from '../node/name.js';
@@ -23,6 +23,7 @@ import {
 } from '../warnings/volume-context.js';
 import { isBeingMoved } from './activity.js';
 import { resolveOnLossPolicy } from './binding.js';
+import { isDisposableVolume } from './default-copies.js';
 import { formatExactVolumeRef, listNodeIndependentVolumeNames, writesToVolume } from './names.js';
 import { getDataNodeId } from './sharing.js';
 import { formatVolumeSetting } from '../service/label-settings.js';
@@ -69,7 +70,8 @@ export async function ensureReplicasFollowMoves(
         ([service, serviceTasks]) =>
           !services.includes(service) && serviceTasks.every((task) => getDataNodeId(task) === node.id),
       ) ?? [];
-    if (strandedService === undefined || !mountingTasks.some((task) => writesToVolume(task, name))) continue;
+    const writesData = (task: Task): boolean => writesToVolume(task, name) && !isDisposableVolume(task, name);
+    if (strandedService === undefined || !mountingTasks.some(writesData)) continue;
     const why =
       `all replicas of ${strandedService} have their volume ${name} on ${getNodeName(node)}, and would not move with it. ` +
       `Set ${formatVolumeSetting('x-shared', 'true', name)}. If they can do without its data, set ${formatVolumeSetting('x-on-loss', 'empty', name)}`;

@@ -38,6 +38,13 @@ test('a drain recommends only the moves that the managers would accept', async (
   assert.match(await drain({ ...setting, obstacle: 'a peer is down' }), /^[^"]*A peer is down$/);
 });
 
+test("a drain names a replica's own copy of data, but not of logs, unless the task waits for that", async () => {
+  const logs = named('logs', '/var/log/app');
+  assert.match(await drain({ before: db([logs, named('data')], several) }), /start with empty ones.*db\.1 \(data\)/);
+  assert.equal(await drain({ before: db([logs], several) }), '');
+  assert.match(await drain({ before: db([logs]), volumes: [record('logs')] }), /cannot move.*db\.1 \(logs\)/);
+});
+
 test('a drain warns of project files only once a task has written to them', async () => {
   const container_spec = { mounts: [named('conf')], project_mounts: [{ volume: 'conf', digest: 'd' }] };
   const before = makeServiceSpec({ name: 'db', task_template: { container_spec } });

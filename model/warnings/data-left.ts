@@ -22,6 +22,7 @@ import { isWalReceiver } from '../volume/archive.js';
 import { isAnonymousStore } from '../volume/anonymous-content.js';
 import { describeAnonymousVolume, formatCacheAdvice } from '../volume/anonymous.js';
 import { resolveOnLossPolicy } from '../volume/binding.js';
+import { isDisposableVolume } from '../volume/default-copies.js';
 import { previewDrainMoves, type DrainMoves } from '../volume/drain-moves.js';
 import type { MovePreview } from '../../proto/gen/swarm/v1/MovePreview.js';
 import type { Node, NodeSpec, Service, Task, Volume } from '../../proto/types.js';
@@ -286,8 +287,10 @@ function computeTaskImpact(node: Node, tasks: readonly Task[], records: VolumeRe
     const isDataSafe = (name: string): boolean =>
       boundVolumes.some((volume) => volume.name === name && (isMoving(volume, records) || reachesOtherNodes(volume))) ||
       records.volumes.some((volume) => volume.name === name && volume.node_id === node.id && volume.has_driver);
+    const isDispensable = (name: string): boolean =>
+      isDisposableVolume(task, name) && !boundVolumes.some((volume) => volume.name === name);
     const staying = listVolumeNamesOnNode(node, task).filter(
-      (name) => !isDataSafe(name) && !hasOnlyUploadedFiles(name, task, node, records),
+      (name) => !isDataSafe(name) && !isDispensable(name) && !hasOnlyUploadedFiles(name, task, node, records),
     );
     const bound = boundVolumes.filter(({ name }) => staying.includes(name));
     if (staying.length === 0) continue;

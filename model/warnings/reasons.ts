@@ -51,6 +51,8 @@ export const WARNING_REASONS = {
   'Volumes and backups': {
     shadowed_volume:
       'A `VOLUME` of the image hides a folder of a named volume. The program is no known database. The slot keeps that data, and no backup succeeds without it.',
+    replicas_on_one_host:
+      'Replicas share a volume, so they run on its host, and wait if that is lost. All of them see the same files.',
     copy_per_node:
       'Tasks on several nodes each use the volume or host folder of their own node, as in Docker Swarm. It has no known data, and the program is no known database. A change asks before it splits or leaves data.',
     folder_writer_stays: 'Another service stays with a folder that a task leaves. The folder stays as it is.',
@@ -58,7 +60,7 @@ export const WARNING_REASONS = {
       "A task moves to a host that has its own folder at that path. A folder's only user waits unless that host has a copy, and the files stay.",
     rival_folder_copies: 'A folder was written on several hosts. The copy that was used last is taken, and all stay.',
     task_leaves_volume:
-      'A task moves away from a volume that is declared dispensable, or of which each replica has its own. The files stay.',
+      'A task moves away from a volume that is declared dispensable, or of which each replica happens to have its own. The files stay.',
     constraints_exclude_volume: 'Constraints exclude the node with the data. The task waits, and does not start empty.',
     constraints_exclude_shared_volume: 'Constraints exclude the node with a shared volume. The tasks wait for it.',
     sharers_have_no_node: 'No node suits all users of a shared volume. Some wait, and none gets a second copy.',

@@ -72,7 +72,7 @@ const volumeKeys = extensible({
   ),
   'x-shared': field(
     withZero(flag),
-    '`false` gives each replica the copy of its own node. `true` keeps all tasks on the node with the data, also if they have had separate copies. Default: replicas share the volume, unless the file spreads them.',
+    '`false` gives each replica the copy of its own node. `true` keeps all tasks on the node with the data, also if they have had separate copies. Default: replicas share the volume, unless it is for logs, caches or sessions, or the file spreads them.',
   ),
   'x-standby': field(
     flag,

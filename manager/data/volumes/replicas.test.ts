@@ -12,7 +12,7 @@ import { makeNode, makeServiceSpec } from '../../../proto/objects.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { simulateChanges } from '../../services/scheduler/preview.js';
 import { report } from '../../testing/database-servers.js';
-import { specOf, VolumeCluster, type SpecOverrides } from '../../testing/volume-cluster.js';
+import { specOf, START_FIRST, VolumeCluster, type SpecOverrides } from '../../testing/volume-cluster.js';
 import { listSplitRisks } from '../../rules/datasets/split.js';
 import { planMove } from '../../rules/placement/move-plan.js';
 import { VolumeApi } from './requests.js';
@@ -140,6 +140,11 @@ test('plan: replicas that wait for a drained node would start empty without thei
   assert.deepEqual(planMove(c.view, c.volume('data@h3'), 'h1').slots.length, 2);
 });
 
+test('plan: replicas that are meant to have copies are not said to move away from them', async () => {
+  const c = await start({ web: { ...TWO, ...COPIES, ...on('h3') } });
+  assert.doesNotMatch(await plan(c, { web: { ...TWO, ...COPIES, ...START_FIRST, image: 'app:2' } }), /moves away/);
+});
+
 test('plan: constraints that exclude all data of the replicas are named, also while no task runs', async () => {
   const c = await start({ web: { ...TWO, ...on('h3') } });
   await report(c, 'h3', { service: 'web', volume: 'data', target: '/0', start_epoch: 1, change_epoch: 1 });
@@ -191,7 +196,9 @@ test('drain --move-volumes: it is refused if no replica of a service would have 
   await assert.rejects(check(c), refusal);
   await assert.rejects(check(await start({ php: {}, web: { ...TWO, ...READS, ...on('h1') } })), refusal);
   const cache = { volumes: [{ source: 'data', on_loss: 'empty' as const }], ...on('h1') };
-  for (const overrides of [{}, SHARED, cache, { ...READS, ...on('h1') }])
+  const logs = makeServiceSpec({ ...specOf('web', on('h1')), ...TWO });
+  logs.task_template.container_spec.mounts[0]!.target = '/var/log/app';
+  for (const overrides of [{}, SHARED, cache, logs, { ...READS, ...on('h1') }])
     await check(await start({ web: { ...TWO, ...overrides } }));
 });
 

@@ -4,12 +4,16 @@ import test from 'node:test';
 import { runToCompletion } from '../../../lib/slices.js';
 import { assertEvery } from '../../../lib/testing/every.js';
 import { LAST_RELEASE } from '../../../lib/version.js';
+import { listDataAtRisk } from '../../../model/health/data-at-risk.js';
 import { CACHE_LABEL } from '../../../model/labels.js';
 import { listDoubtKinds } from '../../../model/volume/doubts.js';
 import { formatRisks } from '../../../model/warnings/testing/cluster.js';
 import { SHARED_CACHES } from '../../cluster/migrations/steps/sharing.js';
 import { planRebalanceMoves } from '../../services/rebalance/plan.js';
+import { canMoveElsewhere } from '../../services/reboots/services.js';
+import { listSharedHostWarnings } from '../../services/requests/shared-host-warnings.js';
 import { report } from '../../testing/database-servers.js';
+import { buildTestHealth } from '../../testing/health.js';
 import { specOf, VolumeCluster, type SpecOverrides } from '../../testing/volume-cluster.js';
 import { listSplitRisks } from '../datasets/split.js';
 import { checkServerReplicas } from '../validate/server-replicas.js';
@@ -61,6 +65,7 @@ for (const [what, file, isDocker] of FREE) {
     const c = await VolumeCluster.start();
     assert.equal(await request(c, 'web', file(3), isDocker), '');
     assert.equal(listNodes(c), SPREAD);
+    assert.ok(canMoveElsewhere(c.view, c.task('web')), 'before a reboot');
     await c.setDown('h1');
     await c.settle(10_000);
     assert.match(listNodes(c), /^h2 h[23] h3$/);
@@ -85,7 +90,7 @@ for (const [what, file, isDocker] of FREE) {
     for (const count of [9, 3, 1, 3, 0, 3, 0, 1, 3]) {
       assert.equal(await request(c, 'web', file(count)), '', `to ${count}`);
       await c.settle(3600_000);
-      assert.deepEqual(listDoubts(c), [], `at ${count}`);
+      assert.deepEqual([listDoubts(c), buildTestHealth(c).troubles], [[], []], `at ${count}`);
       if (count === 3) assert.equal(listNodes(c), SPREAD);
     }
     await c.setDown('h1');
@@ -163,6 +168,30 @@ test('copies: replicas that have shared are spread by a rebalance, or by a scale
   assert.equal(planMoves().length, 2);
   for (const count of [9, 3]) await request(c, 'web', web(count));
   assert.equal(listNodes(c), SPREAD);
+});
+
+test('copies: where replicas share, the plan that begins it and the status name the path and the key', async () => {
+  const c = await VolumeCluster.start();
+  const web = (count: number): SpecOverrides => app(count, { data: '/app/uploads', logs: '/var/log/app' });
+  const plan = (file: SpecOverrides): string => listSharedHostWarnings(c.view, { specs: [specOf('web', file)] }).join();
+  const status = (): string => buildTestHealth(c).notes.find((note) => note.startsWith('web:')) ?? '';
+  const text = /^web: all replicas depend on one host, h1, .* the volume data at \/app\/uploads\. .*"x-shared: false"/;
+  await request(c, 'web', web(1));
+  assert.match(plan(web(3)), text);
+  assert.equal(status(), '');
+  await request(c, 'web', web(3));
+  assert.match(status(), text);
+  assert.equal(plan(web(4)), '');
+  await request(c, 'web', { ...web(3), volumes: [{ source: 'data', shared_by_tasks: true }] });
+  assert.equal(status(), '');
+});
+
+test('copies: the status lists what the loss of a host would cost data before what it would cost caches', async () => {
+  const c = await VolumeCluster.start();
+  await request(c, 'web', app(2, { cache: '/app/cache' }));
+  await request(c, 'db', app(1, { db: '/data' }));
+  const volumes = listDataAtRisk({ view: c.view }).map(({ volume }) => volume);
+  assert.deepEqual(volumes, ['db', 'cache@h1', 'cache@h2']);
 });
 
 test('copies: the upgrade frees replicas that only share logs, and restarts no task', async () => {

@@ -5,10 +5,10 @@ import { isManagedDnsName } from '../../../model/dns/names.js';
 import { STANDBY_LABEL } from '../../../model/labels.js';
 import { getNodeName } from '../../../model/node/name.js';
 import { getServedRoutes } from '../../../model/route/hosts.js';
-import { listAnonymousVolumeNames, listLocalVolumes, listTaskVolumes } from '../../../model/service/local-volumes.js';
+import { listAnonymousVolumeNames, listLocalVolumes } from '../../../model/service/local-volumes.js';
 import { isJob } from '../../../model/service/mode.js';
 import { isWalReceiver } from '../../../model/volume/archive.js';
-import { listVolumesUsedByTask } from '../../../model/volume/binding.js';
+import { hasAwaitedVolumes, listVolumesUsedByTask } from '../../../model/volume/binding.js';
 import { getDataNodeId } from '../../../model/volume/sharing.js';
 import { listLogicalSlotWarnings } from '../../../model/volume/standby-text.js';
 import { isAwaitingStandbySync, isStandbyInSync, isStandby } from '../../../model/volume/standby.js';
@@ -35,11 +35,11 @@ export function listServicesOnNode(view: StoreView, node: Node): Service[] {
 
 /**
  * Whether the task is moved before a reboot, provided that another node can take it. One-off tasks from `swarm run`
- * (`task.run`) and tasks with local volumes stay.
+ * (`task.run`) and tasks with local data stay.
  */
 function isMovable(view: StoreView, task: Task): boolean {
   const service = view.services.get(task.service_id);
-  return service !== undefined && isRunningReplica(task, service) && !task.run && listTaskVolumes(task).length === 0;
+  return service !== undefined && isRunningReplica(task, service) && !task.run && !hasAwaitedVolumes(task, service);
 }
 
 /** Returns the services whose serving tasks are all on the node, each with these tasks. */

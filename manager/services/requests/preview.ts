@@ -3,6 +3,7 @@ import { hasCode, getErrorMessage } from '../../../lib/errors.js';
 import { forEachInSteps, mapInSteps, type PausableWork } from '../../../lib/slices.js';
 import { computeAddressUsage } from '../../../model/health/networks.js';
 import { hasVirtualIps, usesMesh } from '../../../model/network/needs.js';
+import { listFormerDockerServices } from '../../../model/revision/docker-services.js';
 import { withAllRoutes } from '../../../model/route/service-routes.js';
 import { toDataWarning } from '../../../model/warnings/data-directories.js';
 import { selectWarnings } from '../../../model/warnings/risk.js';
@@ -36,6 +37,7 @@ import { findRouteConflict } from '../../store/routes.js';
 import type { StoreView } from '../../store/types.js';
 import { simulateChanges } from '../scheduler/preview.js';
 import { previewAppUpgrades } from './app-upgrade-preview.js';
+import { listSharedHostWarnings } from './shared-host-warnings.js';
 import { listTmpfsWarnings } from './tmpfs-warnings.js';
 
 /**
@@ -106,8 +108,9 @@ export function* previewServiceChanges(
   checkClusterRoutes(view, { specs, removed: request.remove_services }, now);
   for (const spec of specs)
     checkDependencyCycle(spec, (name) => specsByName.get(name) ?? view.services.byName(name)?.spec);
-  const { services, downtimes } = yield* simulateChanges(view, { ...request, specs }, now);
-  const change = { ...request, specs, orphans: request.orphans?.values ?? [] };
+  const docker_services = request.is_rollback ? listFormerDockerServices(view.stackRevisions, specs) : [];
+  const change = { ...request, specs, orphans: request.orphans?.values ?? [], docker_services };
+  const { services, downtimes } = yield* simulateChanges(view, change, now);
   const sharingProblems = yield* findSharingProblems(view, change);
   const { questions, warnings } = findDataRisks({ view, now }, change);
   const app_upgrade = previewAppUpgrades({ view, now }, { ...request, specs });
@@ -120,6 +123,7 @@ export function* previewServiceChanges(
       ...sharingProblems,
       ...warnings,
       ...selectWarnings(listSplitRisks(view, change)).map(toDataWarning),
+      ...listSharedHostWarnings(view, change).map(toDataWarning),
       ...listTmpfsWarnings(view, { ...request, specs }),
       ...listAutoRestoreWarnings(view, specs),
     ],
