@@ -3,6 +3,7 @@
  * This is the input that it sends, as one line of JSON, to the simulating program (node/trial.ts). The program responds
  * with one line, the path of its control socket, and serves until its input is closed.
  */
+import type { NodeDescriptionInput } from '../proto/gen/swarm/v1/NodeDescription.js';
 import type { Cluster } from '../proto/types.js';
 
 export interface TrialSetup {
@@ -17,4 +18,6 @@ export interface TrialHost {
   addr: string;
   isManager: boolean;
   availability: 'active' | 'pause' | 'drain';
+  /** What Docker reports of the host, and the scheduler reads. */
+  description?: Pick<NodeDescriptionInput, 'platform' | 'resources' | 'engine'>;
 }

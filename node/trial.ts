@@ -14,6 +14,7 @@ import { getErrorMessage } from '../lib/errors.js';
 import { generateId } from '../lib/id.js';
 import { silentLog } from '../lib/log.js';
 import { SystemRandom } from '../lib/random.js';
+import { FEATURE_LEVEL } from '../lib/version.js';
 import { startTrialManager } from '../manager/trial.js';
 import { Control } from '../proto/load.js';
 import { makeNode } from '../proto/objects.js';
@@ -26,11 +27,18 @@ import { CLUSTER_PORT } from './address/interfaces.js';
 const clock = new SystemClock();
 const random = new SystemRandom();
 
-function toNode({ hostname, addr, isManager, availability }: TrialHost): Node {
+/** The host is assumed to pass `swarm check`, and so to be able to encrypt. */
+function toNode({ hostname, addr, isManager, availability, description }: TrialHost): Node {
   return makeNode({
     id: generateId(random),
     spec: { role: isManager ? 'manager' : 'worker', availability },
-    description: { hostname },
+    description: {
+      ...description,
+      hostname,
+      feature_level: FEATURE_LEVEL,
+      wireguard_key: 'trial',
+      encryption: { state: 'ready' },
+    },
     status: { state: 'ready', addr },
     manager_status: isManager ? { addr: formatAddr({ host: addr || 'localhost', port: CLUSTER_PORT }) } : null,
   });

@@ -43,6 +43,10 @@ export interface DockerSwarm {
   places: Record<string, string[]>;
 }
 
+/** Returns the names of the hosts on which the tasks of the service with this id ran. */
+export const listServiceHosts = (id: string, { places }: DockerSwarm): string[] =>
+  (Object.hasOwn(places, id) && places[id]) || [];
+
 /**
  * A host that has left and joined again is listed twice. Returns the last node of each host, with the labels of all of
  * its nodes.

@@ -155,13 +155,16 @@ test('migrate: nodes get the labels that they lack, and what cannot be moved is 
     /^managers of the Docker Swarm that are workers here: h2\. To change that: swarm node promote h2$/,
     /^not in this swarm yet: h3\. /,
     /^service once is left out: it is a job, and would run again$/,
-    /^service plugin is left out: /,
   ])
     assert.ok(
       plan.warnings.some((warning) => wanted.test(warning)),
       String(wanted),
     );
-  assert.equal(plan.warnings.length, 6);
+  assert.equal(plan.warnings.length, 5);
+  assert.deepEqual(
+    plan.refusals.map(({ name }) => name),
+    ['plugin'],
+  );
 });
 
 test('migrate: a saved file is read as it was written, and any other is refused without showing its content', () => {

@@ -3,7 +3,13 @@
  * create in this swarm, and which warnings to show. No I/O.
  */
 import { parseServiceSpec } from '../../model/json/service-spec.js';
-import { getErrorMessage } from '../../lib/errors.js';
+import { getErrorMessage, swarmError } from '../../lib/errors.js';
+import { formatShortList } from '../../lib/short-list.js';
+import { FEATURE_LEVEL } from '../../lib/version.js';
+import { computeLabeledFields, formatVolumeLabel } from '../../model/service/field-labels.js';
+import { isDisposableVolume } from '../../model/volume/default-copies.js';
+import { decideSharing } from '../../model/volume/default-sharing.js';
+import { buildFirstSlotTask } from '../../model/volume/policy.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { fromApiJson } from '../../proto/api-json-read.js';
 import { makePlacement } from '../../proto/blank.js';
@@ -16,7 +22,13 @@ import { makeConfig, makeSecret, makeServiceSpec } from '../../proto/objects.js'
 import { isJob } from '../../model/service/mode.js';
 import type { Config, Node, Secret, ServiceSpec, TaskSpec } from '../../proto/types.js';
 import { compareNaturally } from '../../lib/human.js';
-import { mergeNodesByHost, type DockerSecretOrConfig, type DockerService, type DockerSwarm } from './docker-swarm.js';
+import {
+  listServiceHosts,
+  mergeNodesByHost,
+  type DockerSecretOrConfig,
+  type DockerService,
+  type DockerSwarm,
+} from './docker-swarm.js';
 import { planNetworks, type NetworkMigrationPlan, type ExistingNetworks } from './networks.js';
 
 export interface ExistingObjects extends ExistingNetworks {
@@ -36,6 +48,8 @@ export interface MigrationPlan extends NetworkMigrationPlan {
    * where the service must stay.
    */
   services: { spec: ServiceSpec; host: string | undefined }[];
+  /** The services that cannot run here as they have. */
+  refusals: { name: string; why: string }[];
   warnings: string[];
 }
 
@@ -52,11 +66,12 @@ export function planMigration(saved: DockerSwarm, existing: ExistingObjects): Mi
     return Spec.Data !== undefined;
   });
   const labels = planNodeLabels(saved, existing.nodes, warnings);
+  const refusals: MigrationPlan['refusals'] = [];
   const services = selectMissing(saved.services, existing.services).flatMap((service) => {
     try {
       return planService(service, saved, warnings) ?? [];
     } catch (error) {
-      warnings.push(`service ${service.Spec.Name} is left out: ${getErrorMessage(error)}`);
+      refusals.push({ name: service.Spec.Name, why: getErrorMessage(error) });
       return [];
     }
   });
@@ -68,6 +83,7 @@ export function planMigration(saved: DockerSwarm, existing: ExistingObjects): Mi
     ),
     labels,
     services,
+    refusals,
     warnings,
   };
 }
@@ -110,7 +126,8 @@ function planService(
   saved: DockerSwarm,
   warnings: string[],
 ): MigrationPlan['services'][number] | undefined {
-  const spec = makeServiceSpec({ ...parseServiceSpec(Spec), networks_beside: false });
+  const parsed = makeServiceSpec({ ...parseServiceSpec(Spec), networks_beside: false });
+  const spec = { ...parsed, ...computeLabeledFields(parsed, null) };
   if (isJob(spec)) {
     warnings.push(`service ${spec.name} is left out: it is a job, and would run again`);
     return undefined;
@@ -124,16 +141,31 @@ function planService(
   for (const config of task.container_spec.configs) config.config_id = '';
   if (task.placement)
     task.placement.constraints = task.placement.constraints.map((text) => toHostnameConstraint(text, saved));
-  const mayMove = spec.mode.replicated && saved.nodes.length > 1;
-  return { spec, host: mayMove ? pinToDataHost(spec, listServiceHosts(ID, saved), warnings) : undefined };
+  if (!spec.mode.replicated || saved.nodes.length <= 1) return { spec, host: undefined };
+  const hosts = listServiceHosts(ID, saved);
+  if (hosts.length > 1) checkCopiesStaySeparate(spec, hosts);
+  const isEverywhere =
+    spec.mode.replicated.replicas >= hosts.length && hosts.length === mergeNodesByHost(saved.nodes).length;
+  return { spec, host: isEverywhere && hosts.length > 1 ? undefined : pinToDataHost(spec, hosts, warnings) };
 }
 
 /**
- * Returns the names of the hosts on which the service's tasks ran in the Docker Swarm. The export's `places` has these
- * names by service id.
+ * Throws if replicas that each have a copy of a volume would share one. They would lose the other copies, and could not
+ * start at all if the latest copies of two volumes are on different hosts.
  */
-const listServiceHosts = (id: string, { places }: DockerSwarm): string[] =>
-  (Object.hasOwn(places, id) && places[id]) || [];
+function checkCopiesStaySeparate(spec: ServiceSpec, hosts: readonly string[]): void {
+  const { shared_volumes: shared } = decideSharing({ spec, docker_semantics: true }, undefined, {
+    cluster: { feature_level: FEATURE_LEVEL },
+    listRecords: () => [],
+    listSpecs: () => [],
+    hasDatabase: () => false,
+  });
+  if (shared.length === 0) return;
+  const labels = shared.map((source) => shellQuote(`${formatVolumeLabel('x-shared', source)}=false`));
+  throw swarmError('USAGE', {
+    why: `its replicas on ${formatShortList(hosts)} each have a copy of ${formatShortList(shared)}, and would share one here, since it may hold a database. If the copies are meant to differ, give the service the label ${labels.join(' and ')}, and save again`,
+  });
+}
 
 /** Replaces a node id with the host name: nodes have other ids in the new swarm, but the same host names. */
 function toHostnameConstraint(text: string, { nodes }: DockerSwarm): string {
@@ -150,7 +182,11 @@ function toHostnameConstraint(text: string, { nodes }: DockerSwarm): string {
 function pinToDataHost(spec: ServiceSpec, hosts: readonly string[], warnings: string[]): string | undefined {
   const { name, task_template: task } = spec;
   const folders = listWritableBindMounts(task);
-  const data = [...listLocalVolumes(task), ...folders];
+  const hasReplicas = (spec.mode.replicated?.replicas ?? 0) > 1;
+  const volumes = listLocalVolumes(task).filter(
+    (source) => !(hasReplicas && isDisposableVolume(buildFirstSlotTask(spec), source)),
+  );
+  const data = [...volumes, ...folders];
   if (data.length === 0) return undefined;
   const [host, ...others] = hosts;
   if (host === undefined || others.length > 0) {

@@ -4,6 +4,8 @@
  */
 import type { EngineClient } from '../../engine/client.js';
 import { swarmError } from '../../lib/errors.js';
+import { fromApiJson } from '../../proto/api-json-read.js';
+import type { NodeDescriptionInput } from '../../proto/gen/swarm/v1/NodeDescription.js';
 import { parseAddr } from '../../proto/rpc/address.js';
 import type { TrialHost, TrialSetup } from '../../model/trial.js';
 import {
@@ -24,6 +26,7 @@ interface DockerCluster {
   DataPathPort?: number;
 }
 interface ListedNode extends DockerNode {
+  Description?: { Hostname?: string; Platform?: object; Resources?: object; Engine?: object };
   Status?: { State?: string; Addr?: string };
   ManagerStatus?: { Addr?: string } | null;
 }
@@ -81,8 +84,10 @@ export async function fetchDockerSwarm(engine: EngineClient): Promise<DockerSwar
 }
 
 function toDryRunHost({ Spec, Description, Status, ManagerStatus }: ListedNode): TrialHost {
+  const { Hostname = '', Platform, Resources, Engine } = Description ?? {};
   return {
-    hostname: Description?.Hostname ?? '',
+    hostname: Hostname,
+    description: fromApiJson<NodeDescriptionInput>('NodeDescription', { Platform, Resources, Engine }),
     // Prefer the raft address, since the `Status` of a manager may have the address 0.0.0.0.
     addr: ManagerStatus?.Addr ? parseAddr(ManagerStatus.Addr).host : (Status?.Addr ?? ''),
     isManager: Spec.Role === 'manager',

@@ -136,6 +136,66 @@ test('migrate save: passes with warnings if load would, also for secrets that us
   assert.match(err, /has passed\.\n$/);
 });
 
+/** Saves a Docker Swarm of three hosts, each of which runs a replica of the service `web`. */
+function saveReplicas(template: object, Labels = {}): Promise<Result> {
+  const machine = {
+    Platform: { Architecture: 'x86_64', OS: 'linux' },
+    Resources: { NanoCPUs: 2e9, MemoryBytes: 2 ** 31 },
+    Engine: { Labels: { disk: 'ssd' }, Plugins: [{ Type: 'Volume', Name: 'rexray' }] },
+  };
+  const nodes = [manager('192.0.2.1'), node('h2', '192.0.2.2'), node('h3', '192.0.2.3')].map((each) => ({
+    ...each,
+    Description: { ...each.Description, ...machine },
+  }));
+  const { ID, Spec } = publishing('web', 80);
+  const TaskTemplate = { ...Spec.TaskTemplate, ...template };
+  return save({
+    nodes,
+    networks: [ingress(), network('back', ['10.0.1.0/24'], ENCRYPTED)],
+    services: [{ ID, Spec: { ...Spec, Labels, TaskTemplate, Mode: { Replicated: { Replicas: 3 } } } }],
+    tasks: nodes.map((each) => ({ ServiceID: ID, NodeID: each.ID, Status: { State: 'running' } })),
+  });
+}
+const volume = (Source: string, Target: string, more = {}) => ({ Type: 'volume', Source, Target, ...more });
+
+test('migrate: replicas with a copy of their volumes on each host keep that, without a warning', async () => {
+  const Mounts = [
+    volume('uploads', '/app/uploads'),
+    volume('state', '/data'),
+    volume('remote', '/remote', { VolumeOptions: { DriverConfig: { Name: 'rexray' } } }),
+    { Type: 'bind', Source: '/etc/app', Target: '/etc/app', ReadOnly: true },
+  ];
+  const saved = await saveReplicas({
+    ContainerSpec: { Image: 'i', Mounts },
+    Networks: [{ Target: 'back-id' }],
+    Resources: { Reservations: { NanoCPUs: 2e9 } },
+    Placement: { Constraints: ['engine.labels.disk==ssd'], Platforms: [{ Architecture: 'amd64', OS: 'linux' }] },
+  });
+  assert.doesNotMatch(saved.err, /reports/);
+  assert.equal(saved.code, 0);
+  await inNewSwarm(saved.out, async (swarm) => {
+    await swarm('migrate load -d f');
+    const { out } = await swarm('service inspect --pretty web');
+    assert.equal(out.match(/Shared:\s+no, each node has its own copy/g)?.length, 2, out);
+  });
+});
+
+test('migrate save: fails if load would leave a service down, or on fewer hosts', async () => {
+  const database = { ContainerSpec: { Image: 'i', Args: ['serve'], Mounts: [volume('db', '/var/lib/mysql')] } };
+  const table: [object, RegExp][] = [
+    [database, /each have a copy of db, and would share one here.* label swarm\.volume\.db\.shared=false/],
+    [{ Placement: { Constraints: ['node.id==gone'] } }, /it runs on h1, h2, h3, and only 0 of 3 tasks would start/],
+    [{ Runtime: 'plugin' }, /plugin/],
+  ];
+  for (const [template, reason] of table) {
+    const { code, err } = await saveReplicas(template);
+    assert.match(/^ {2}Error: service web: .*/m.exec(err)?.[0] ?? err, reason);
+    assert.deepEqual([code, err.endsWith('Do not leave the Docker Swarm yet.\n')], [1, true]);
+  }
+  const labeled = await saveReplicas(database, { 'swarm.volume.db.shared': 'false' });
+  assert.equal(labeled.code, 0, labeled.err);
+});
+
 test('migrate save: fails if the trial cannot start, and says why', async () => {
   const missing = await save({}, { trialManager: [join(fake.dir, 'missing')] });
   assert.match(missing.err, /^Error: the file is not checked, .* did not start: .*ENOENT/m);

@@ -1,17 +1,19 @@
 /**
  * A dry run ("trial") of `swarm migrate load`, which imports the saved objects of a Docker Swarm. It shows problems
  * while the Docker Swarm still exists. It runs the real command against an in-memory manager (manager/trial.ts), so
- * there is no second list of checks that could get out of date.
+ * there is no second list of checks that could get out of date. That manager's scheduler then places the tasks.
  */
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { Command } from 'commander';
 import { getErrorMessage, swarmError } from '../../lib/errors.js';
+import { formatShortList } from '../../lib/short-list.js';
 import type { TrialSetup } from '../../model/trial.js';
 import { App, type Io } from '../app.js';
 import { addCommand as addLoadCommand } from '../commands/migrate/load.js';
 import { exitCodes } from '../exit-codes.js';
-import { encodeSwarm, type DockerSecretOrConfig, type DockerSwarm } from './docker-swarm.js';
+import { joinLines } from '../render/escape.js';
+import { encodeSwarm, listServiceHosts, type DockerSecretOrConfig, type DockerSwarm } from './docker-swarm.js';
 
 export interface MigrationDryRunResult {
   passed: boolean;
@@ -35,12 +37,27 @@ export async function dryRunLoad(io: Io, swarm: DockerSwarm, setup: TrialSetup):
     addLoadCommand(load, app);
     try {
       await load.parseAsync(['--detach', '-'], { from: 'user' });
-      return { passed: app.exitCode === exitCodes.done, report };
+      const outages = await findOutages(app, swarm);
+      report += joinLines(outages.map((text) => `Error: ${text}`));
+      return { passed: app.exitCode === exitCodes.done && outages.length === 0, report };
     } catch (error) {
       return { passed: false, report: `${report}Error: ${getErrorMessage(error)}\n` };
     } finally {
       app.close();
     }
+  });
+}
+
+/** Asks the scheduler about the loaded services, and describes those that would run on fewer hosts than they do now. */
+async function findOutages({ cluster }: App, saved: DockerSwarm): Promise<string[]> {
+  const specs = (await cluster.listServices({})).services.map(({ service }) => service.spec);
+  const { services: previews } = await cluster.preview({ specs });
+  return previews.flatMap(({ name, created_tasks, unplaced_tasks, unplaced_reason }) => {
+    const hosts = listServiceHosts(saved.services.find(({ Spec }) => Spec.Name === name)?.ID ?? '', saved);
+    const placed = created_tasks - unplaced_tasks;
+    return unplaced_tasks > 0 && placed < hosts.length
+      ? `service ${name}: it runs on ${formatShortList(hosts)}, and only ${placed} of ${created_tasks} tasks would start here: ${unplaced_reason}`
+      : [];
   });
 }
 

@@ -124,10 +124,15 @@ function buildSteps(app: App, plan: MigrationPlan, options: Options): MigrationS
         (
           await cluster.createService({
             spec: await resolveSpec(app, spec, options),
+            docker_semantics: true,
             ...encodeConsent({ accept: [...SETTLED_QUESTIONS, ...(options.accept ?? [])] }),
           })
         ).id;
       return { kind: 'service', name: spec.name, details, run };
+    }),
+    ...plan.refusals.map(({ name, why }): MigrationStep => {
+      const run = () => Promise.reject(swarmError('USAGE', { why }));
+      return { kind: 'service', name, details: `refused: ${why}`, run };
     }),
   ];
 }

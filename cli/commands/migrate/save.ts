@@ -101,7 +101,7 @@ async function runTrialLoad(io: Io, { swarm, setup }: DockerSwarmSnapshot): Prom
     const { passed, report } = await dryRunLoad(io, swarm, setup);
     if (report !== '') io.err(`A trial of "swarm migrate load" reports:\n${report.replace(/^(?=.)/gm, '  ')}`);
     if (passed) io.err('The trial of "swarm migrate load" has passed.\n');
-    else io.err('Error: the new swarm would refuse the above. Do not leave the Docker Swarm yet.\n');
+    else io.err('Error: the new swarm would refuse the above, or not run it. Do not leave the Docker Swarm yet.\n');
     return passed;
   } catch (error) {
     io.err(
