@@ -11,7 +11,7 @@ import type { App } from '../app.js';
 import { formatWarning } from '../render/warning.js';
 import { fetchSwarmView } from './view.js';
 
-export const PATH_TEST_TIMEOUT_MS = 90_000;
+const PATH_TEST_TIMEOUT_MS = 90_000;
 
 interface NodeConnectivity {
   lines: string[];

@@ -23,7 +23,7 @@ import { hasState, mayHaveExclusiveData } from './state.js';
 import { classifyStorage } from './storage.js';
 
 /** The parts of the store that these rules read. */
-export interface SharedWriterView extends WriterView {
+interface SharedWriterView extends WriterView {
   nodes: { get(id: string): Node | undefined; values(): Iterable<Node> };
   services: { get(id: string): Service | undefined; byName(name: string): Service | undefined };
   tasks: { byService(serviceId: string): Iterable<Task> };

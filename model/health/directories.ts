@@ -60,7 +60,7 @@ function findWaitingTask(
   return { title, text, since: parseTime(task.updated_at), advice: advice.join('. '), isUnrelatedToChange: true };
 }
 
-export interface RunningTaskView extends Pick<HealthView, 'tasks'>, WriterView {
+interface RunningTaskView extends Pick<HealthView, 'tasks'>, WriterView {
   nodes: { get(id: string): Node | undefined; values(): Iterable<Node> };
   services: { get(id: string): Service | undefined; byName(name: string): Service | undefined };
 }
@@ -69,7 +69,7 @@ export interface RunningTaskView extends Pick<HealthView, 'tasks'>, WriterView {
  * Finds two servers that already run on one directory, on one host or on shared storage. The scheduler starts
  * no such task, but one that runs is not stopped. The service of the newer task gets the finding.
  */
-export function findSecondServer(service: Service, view: RunningTaskView): HealthFinding | undefined {
+function findSecondServer(service: Service, view: RunningTaskView): HealthFinding | undefined {
   if (service.spec.task_template.container_spec.mounts.length === 0) return undefined;
   const isLost = ({ node_id }: Task): boolean => view.nodes.get(node_id)?.status.state === 'down';
   const isWriter = (task: Task): boolean =>
