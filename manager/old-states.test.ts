@@ -41,6 +41,11 @@ const MIGRATED = [
   ...['volumes.policy.backup', 'volumes.stacks', 'stack_backups.new'], // default backups
   'stack_follows.spec.interval', // the former default becomes adaptive
 ];
+/** Replicas get copies of a volume of logs. A test below checks that those of uploads still share theirs. */
+const UNSHARED = [
+  ...['services.shared_volumes', 'services.separate_volumes'],
+  ...['volumes.services (press_logs):', 'volumes.policy.shared_by_tasks (press_logs):'],
+];
 /** What a new leader notes about itself, and while no node answers. */
 const UNANSWERED = ['nodes.manager_status', 'nodes.status', 'volumes.operation', 'stack_backups.operation'];
 /** What a restore holds or cancels, since the nodes may have gone on after the backup. */
@@ -110,7 +115,7 @@ for (const fixture of listFixtures()) {
     await swarm.upgrade();
     const { feature_level, migrations } = must(swarm.view.cluster(), 'the cluster');
     assert.deepEqual([feature_level, migrations], [FEATURE_LEVEL, MIGRATIONS.length]);
-    assertEqualExcept([...MIGRATED, 'nodes.description'], fixture, swarm.objects);
+    assertEqualExcept([...MIGRATED, ...UNSHARED, 'nodes.description'], fixture, swarm.objects);
 
     await swarm.addEmptyNode();
     assert.deepEqual(
@@ -121,7 +126,9 @@ for (const fixture of listFixtures()) {
       const next = must(await swarm.replace(task), `a successor of ${task.service_name}`);
       assert.equal(next.status.state, 'running', `${task.service_name}: ${next.status.err}`);
       assert.deepEqual(next.spec.container_spec, task.spec.container_spec);
-      const hasData = task.spec.container_spec.mounts.some(({ read_only }) => !read_only);
+      const hasData =
+        task.anonymous_volumes.length > 0 ||
+        task.spec.container_spec.mounts.some(({ read_only, source }) => !read_only && source !== 'press_logs');
       if (hasData)
         assert.equal(next.node_id, task.node_id, `${task.service_name} has left ${listSources(task).join()}`);
     }
@@ -164,7 +171,26 @@ test('1450aa6c6: the order of images is imported, and guards the upgraded app', 
   assert.deepEqual(judge(), ['earlier', 'fits']);
 });
 
-for (const commit of ['33a02e38', '292fddee8', '1450aa6c6'])
+for (const [service, waits] of [
+  ['press_site', false],
+  ['press_gallery', true],
+  ['crm_db', true],
+] as const)
+  test(`dbe317dc9: after the upgrade, ${service} ${waits ? 'waits for' : 'leaves'} its lost host`, async () => {
+    await using old = new OldManager(readFixture('dbe317dc9'));
+    const swarm = await OldSwarm.load(readFixture('dbe317dc9'), await old.replayLog());
+    await swarm.upgrade();
+    await swarm.addEmptyNode();
+    const listTasks = () => swarm.wantedTasks.filter(({ service_name }) => service_name === service);
+    const before = listTasks();
+    const lost = must(before[0], 'a task').node_id;
+    await swarm.setDown(lost);
+    await swarm.settle(60_000);
+    const elsewhere = listTasks().filter(({ node_id, status }) => node_id !== lost && status.state === 'running');
+    assert.equal(elsewhere.length, waits ? 0 : before.length);
+  });
+
+for (const commit of ['33a02e38', '292fddee8', '1450aa6c6', 'dbe317dc9'])
   test(`${commit}: a removed stack gets its secret back`, async () => {
     await using old = new OldManager(readFixture(commit));
     const { api } = await old.start();
@@ -177,6 +203,7 @@ for (const commit of ['33a02e38', '292fddee8', '1450aa6c6'])
 for (const [commit, ref] of [
   ['2c51e60d4', 'db'],
   ['1450aa6c6', 'books_db'],
+  ['dbe317dc9', 'books_db'],
 ] as const)
   test(`${commit}: the write records still guard older data`, async () => {
     await using old = new OldManager(readFixture(commit));
