@@ -101,11 +101,11 @@ test('the content of a volume with an unknown past includes what earlier tasks h
 function watch(t: TestContext, folder: string, target: string, image: string, slot?: Partial<AnonymousMount>) {
   const clock = new SimClock(0);
   const volume = { name: 'a', folder, target };
-  const { findContent } = createAnonymousVolumeProbe({ find: () => Promise.resolve(undefined) });
+  const onDisk = createAnonymousVolumeProbe({ find: () => Promise.resolve(undefined) });
   let scan: Promise<unknown> | undefined;
   const probe: AnonymousVolumeProbe = {
     inspect: () => Promise.resolve({ ...LIFETIME, anonymous: slot ? [] : [volume], adopted: slot ? [volume] : [] }),
-    findContent: (...args) => (scan = findContent(...args)),
+    findContent: (...args) => (scan = onDisk.findContent(...args)),
   };
   const task = makeTask({
     spec: { container_spec: { image } },

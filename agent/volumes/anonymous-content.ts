@@ -15,8 +15,7 @@ import { isWrittenFile, type ContainerLifetime } from './written.js';
 /** Folders of compiled templates, build output, dependencies and sockets, besides those of `isDisposablePath`. */
 const GENERATED_FOLDER =
   /^\/(var\/)?run\/|\/(templates_c|compiled|framework\/views|__pycache__|\.next|\.nuxt|\.npm|vendor|pids|work\/Catalina)\//;
-const GENERATED_FILE =
-  /(\.(log(\.[\d-]+)?(\.gz)?|pid|lock|tmp|temp|cache|pyc|class)|\/(sess_\w+|(.*[/_.-])?cache[^/]*))$/;
+const GENERATED_FILE = /(\.(log(\.[\d-]+)?(\.gz)?|pid|lock|tmp|temp|cache|pyc|class)|\/sess_\w+|[/_.-]cache[^/]*)$/;
 const CODE_FILE = /\.(php|phtml|inc|[cm]?js|[jt]sx|ts|map|s?css|html?|twig|tpl|erb|rb|py|jar|war|jsp|so|sh|htaccess)$/;
 const UPLOAD_FOLDER = /[/_.-](uploads?|attachments)\//;
 
