@@ -173,15 +173,15 @@ test('update --rollback restores the previous specification', async () => {
     (fake.put(web()), await fake.swarm(['service', 'update', '--rollback', 'web'])).err,
     /does not have a previous spec/,
   );
-  fake.put(web(5), fake.put(web(3)));
   for (const command of [['update', '--rollback'], ['rollback']]) {
+    fake.put(web(5), fake.put(web(3)));
     assert.equal((await fake.swarm(['service', ...command, '-q', 'web'])).code, 0);
   }
   assert.deepEqual(
     (fake.sent('UpdateService') as { rollback: boolean }[]).slice(-2).map(({ rollback }) => rollback),
     [true, true],
   );
-  assert.equal(fake.services.get('web-id'.padEnd(25, '0'))?.spec.mode.replicated?.replicas, 5);
+  assert.equal(fake.services.get('web-id'.padEnd(25, '0'))?.spec.mode.replicated?.replicas, 3);
 });
 
 test('scale: a service that fails does not stop the others', async () => {

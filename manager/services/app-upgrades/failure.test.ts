@@ -114,6 +114,7 @@ test('failed upgrade: crashes within --rollback-within start no old image', asyn
   for (let count = 0; count < 3 && !world.revision.fault; count++) await crash(world, world.cluster.task(APP));
   const revisions = world.cluster.view.stackRevisions.byStack('shop');
   assert.deepEqual([revisions.map(({ fault }) => fault?.kind), listOldStarts(world)], [[undefined, 'crashes'], []]);
+  assert.match(world.revision.fault?.text ?? '', /The stack is not rolled back, since .*converted the data$/);
 });
 
 test('failed upgrade: the stack is rolled back if the new image could not be pulled', async () => {
