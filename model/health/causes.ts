@@ -10,7 +10,6 @@
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { mapInSteps, type PausableWork } from '../../lib/slices.js';
 import type { Service } from '../../proto/types.js';
-import { getServiceImage } from '../app-upgrade/definition.js';
 import { usesService } from '../disruption/dependents.js';
 import { STACK_LABEL } from '../labels.js';
 import { FAULT_CODES } from '../node/faults.js';
@@ -129,9 +128,14 @@ class CauseTracer {
     return service && { kind: 'stopped', service };
   }
 
-  /** Another service of the same image is mostly a worker, or a job such as a migration that users run by scaling it. */
+  /**
+   * A service with the same image and no data of its own is mostly a worker, or a job such as a migration that users run
+   * by scaling it.
+   */
   #mayNeed({ spec }: Service, { spec: other }: Service): boolean {
-    return getServiceImage(spec) !== getServiceImage(other) || usesService(spec, other, this.#context.view.services);
+    const [own, others] = [spec.task_template.container_spec, other.task_template.container_spec];
+    const hasOwnData = others.mounts.some(({ source }) => !own.mounts.some((mount) => mount.source === source));
+    return own.image !== others.image || hasOwnData || usesService(spec, other, this.#context.view.services);
   }
 
   /** Tasks may crash, or fail their checks, while a service that they need is stopped. */
