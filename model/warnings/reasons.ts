@@ -114,12 +114,11 @@ export const WARNING_REASONS = {
     deploy_without_revision: 'The command applies the deploy itself. If it is killed, a second run finishes that.',
     rollback_skips_deploy: 'The last deploy before a removal had failed. The stack returns to one that has served.',
     rollback_to_failure: 'The chosen revision has failed before. If it fails again, the command does too.',
-    rollback_undone: 'A second rollback undoes the first. A third one undoes that.',
+    rollback_undone: 'The chosen revision was rolled back before. The stack has run it, and can leave it again.',
     rollback_keeps_policy: 'A rollback keeps the current backups and volume policies, so that no protection ends.',
     rollback_omits_policy: 'A rollback does not bring back a policy that a deploy has removed. Nothing changes.',
     rollback_changes_policy: 'A policy cannot apply to the earlier version. The data and the existing backups stay.',
     revision_lacks_migration: 'A revision has an older job than its services. The stack has run in that state before.',
-    job_not_run_again: 'A rollback runs no old migration, so a volume keeps what it has. Nothing is overwritten.',
   },
   'Project files': {
     file_change_not_applied: "A task's own version of a file is kept. The project still has the other one.",

@@ -77,31 +77,34 @@ test('bad releases: quick checks let none of them stay, also if it breaks after 
   const summary = await load.stop();
   assert.equal(summary.failed, 0, describe(summary));
 
-  await chapter('with --rollback-on-failure, a release that keeps crashing is rolled back with its assets', async () => {
-    const ship = (version: number, then: string) => {
-      const common = { image: 'busybox', init: true, volumes: ['assets:/srv/public'] };
-      const placement = { constraints: ['node.hostname==h1'] };
-      const services = {
-        assets: { ...common, command: ['sh', '-c', `echo ${version} >/srv/public/version`], deploy: { placement } },
-        app: {
-          ...common,
-          command: ['sh', '-c', `cp /srv/public/version /tmp/found; ${then}`],
-          depends_on: { assets: { condition: 'service_completed_successfully' } },
-          deploy: { placement },
-        },
+  await chapter(
+    'with --rollback-on-failure, a release that keeps crashing is rolled back with its assets',
+    async () => {
+      const ship = (version: number, then: string) => {
+        const common = { image: 'busybox', init: true, volumes: ['assets:/srv/public'] };
+        const placement = { constraints: ['node.hostname==h1'] };
+        const services = {
+          assets: { ...common, command: ['sh', '-c', `echo ${version} >/srv/public/version`], deploy: { placement } },
+          app: {
+            ...common,
+            command: ['sh', '-c', `cp /srv/public/version /tmp/found; ${then}`],
+            depends_on: { assets: { condition: 'service_completed_successfully' } },
+            deploy: { placement },
+          },
+        };
+        const flags = ['--resolve-image', 'never', '--no-backup', '--rollback-on-failure'];
+        const input = JSON.stringify({ services, volumes: { assets: {} } });
+        return lab.exec('h1', ['swarm', 'stack', 'deploy', ...flags, '-c', '-', 'blog'], { input });
       };
-      const flags = ['--resolve-image', 'never', '--no-backup', '--rollback-on-failure'];
-      const input = JSON.stringify({ services, volumes: { assets: {} } });
-      return lab.exec('h1', ['swarm', 'stack', 'deploy', ...flags, '-c', '-', 'blog'], { input });
-    };
-    assert.equal((await ship(1, 'sleep 1d')).code, 0);
-    const { code, stderr } = await ship(2, 'until test -f /srv/public/end; do sleep 0.2; done; sleep 13; exit 1');
-    assert.equal(code, 0, stderr);
-    assert.match(stderr, /If this release keeps crashing .* returns to revision 1/);
-    await cluster.swarm('exec', 'blog_app.1', 'touch', '/srv/public/end');
-    const readStates = () => cluster.swarm('stack', 'history', '--format', '{{.State}}', 'blog');
-    await until('it is back', async () => (await readStates()) === 'succeeded\nfaulty\nsucceeded\n');
-    assert.match((await cluster.trySwarm('stack', 'rollback', 'blog')).stderr, /there is nothing to do/);
-    assert.equal(await cluster.swarm('exec', 'blog_app.1', 'cat', '/tmp/found'), '1\n');
-  });
+      assert.equal((await ship(1, 'sleep 1d')).code, 0);
+      const { code, stderr } = await ship(2, 'until test -f /srv/public/end; do sleep 0.2; done; sleep 13; exit 1');
+      assert.equal(code, 0, stderr);
+      assert.match(stderr, /If this release keeps crashing .* returns to revision 1/);
+      await cluster.swarm('exec', 'blog_app.1', 'touch', '/srv/public/end');
+      const readStates = () => cluster.swarm('stack', 'history', '--format', '{{.State}}', 'blog');
+      await until('it is back', async () => (await readStates()) === 'succeeded\nfaulty\nsucceeded\n');
+      assert.match((await cluster.trySwarm('stack', 'rollback', 'blog')).stderr, /there is nothing to do/);
+      assert.equal(await cluster.swarm('exec', 'blog_app.1', 'cat', '/tmp/found'), '1\n');
+    },
+  );
 });

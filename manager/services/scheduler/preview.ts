@@ -8,6 +8,7 @@ import { forEachInSteps, mapInSteps, type PausableWork } from '../../../lib/slic
 import { changesMounts } from '../../../model/dataset/comparison.js';
 import { listFoldersBecomingVolumes } from '../../../model/host-paths/conversion.js';
 import { STACK_LABEL } from '../../../model/labels.js';
+import { isAssetJob } from '../../../model/service/asset-jobs.js';
 import { isInCanaryTrial } from '../../../model/service/canary.js';
 import { getJobSize, isJob, isNewRun, isOneOffJob } from '../../../model/service/mode.js';
 import { joinsStoppedStack } from '../../../model/service/stopped.js';
@@ -43,7 +44,7 @@ export interface SchedulingPreviewInput {
   specs: readonly ServiceSpec[];
   /** The names of the services to remove. Unknown names are ignored. */
   remove_services: readonly string[];
-  /** If set, jobs get their specifications, but do not run. */
+  /** If set, jobs get their specifications, but do not run, unless they copy assets. */
   skips_jobs?: boolean | undefined;
   is_rollback?: boolean | undefined;
   /** The names of new services that are created stopped. */
@@ -148,13 +149,17 @@ function hasAllTasks(forecast: Forecast, { id, spec }: Service): boolean {
 /** Returns the service as it would be stored with the spec. */
 function buildProposedService(
   view: StoreView,
-  { remove_services, skips_jobs, stopped_services, docker_services = [] }: SchedulingPreviewInput,
+  { specs, remove_services, skips_jobs, stopped_services, docker_services = [] }: SchedulingPreviewInput,
   spec: ServiceSpec,
   index: number,
 ): Service {
   const stored = remove_services.includes(spec.name) ? undefined : view.services.byName(spec.name);
   const staysSkipped = stored !== undefined && stored.run_skipped && !shouldRunAgain(spec, stored.spec);
-  const run_skipped = staysSkipped || (skips_jobs === true && isOneOffJob(spec));
+  const listNeighbors = (): ServiceSpec[] => [
+    ...specs,
+    ...Array.from(view.services.byStack(spec.labels[STACK_LABEL] ?? ''), (service) => service.spec),
+  ];
+  const run_skipped = staysSkipped || (skips_jobs === true && isOneOffJob(spec) && !isAssetJob(listNeighbors(), spec));
   if (stored && isSameMessage(stored.spec, spec)) return { ...stored, run_skipped };
   const version = { index: view.index + 1 };
   const job_status = isNewRun(spec, stored?.spec) ? { job_iteration: version } : (stored?.job_status ?? null);
