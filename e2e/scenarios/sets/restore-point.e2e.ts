@@ -1,9 +1,12 @@
 // Tier: rest
 /** The set before an app upgrade has only a moment of PostgreSQL's WAL, on top of the base backup of an earlier set. */
 import assert from 'node:assert/strict';
+import { renameSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import test from 'node:test';
 import { postgresImage } from '../../images/postgres.js';
 import { until } from '../../lab/run.js';
+import { chapters } from '../chapters.js';
 import { Cluster } from '../cluster.js';
 import { clusterWith, psql } from '../data/postgres-stack.js';
 import { folder } from '../folder.js';
@@ -13,7 +16,8 @@ test('app upgrade: a restore point undoes it, also after the set with its base b
   const cluster = await clusterWith(t, [postgresImage()], () => Cluster.up(t, 1));
   if (!cluster) return;
   await cluster.waitLongForNodes();
-  await new Vault(t).addTo(cluster);
+  const [vault, chapter] = [new Vault(t), chapters(t)];
+  await vault.addTo(cluster);
   const write = folder(t);
   const deploy = async (image: string): Promise<void> => {
     await cluster.lab.must('h1', ['docker', 'tag', 'busybox', image]);
@@ -58,4 +62,31 @@ test('app upgrade: a restore point undoes it, also after the set with its base b
   await until('the database answers', async () => (await ask('SELECT 1')).code === 0);
   assert.equal((await ask('SELECT note FROM notes')).stdout, 'before\n');
   assert.match(await cluster.swarm('service', 'ls'), /app:1/);
+
+  const docker = (...args: string[]) => cluster.lab.exec('h1', ['docker', '-H', 'unix:///run/swarm/docker.sock', ...args]);
+  const update = async (service: string, source: string, image: string, ...flags: string[]) => {
+    await cluster.lab.must('h1', ['docker', 'tag', source, image]);
+    return docker('service', 'update', '--no-resolve-image', '--image', image, ...flags, service);
+  };
+  const listImages = (service: string) => cluster.running(service).map(({ spec }) => spec.container_spec.image);
+
+  await chapter("Docker's client rolls back an app that only calls the database", async () => {
+    const { stdout, stderr } = await update('shop_app', 'busybox', 'app:3', '--args', 'false', '--update-failure-action', 'rollback');
+    assert.match(stdout, /rolled back due to failure|rollback completed/, stderr);
+    await cluster.until('the old image runs', () => listImages('shop_app').join() === 'app:1');
+  });
+
+  await chapter("Docker's client fails with the reason if the set before the database's upgrade fails", async () => {
+    const away = join(dirname(write('empty')), 'vault');
+    renameSync(vault.address, away);
+    writeFileSync(vault.address, '');
+    const { code, stdout, stderr } = await update('shop_db', 'postgres:15', 'postgres:15.1');
+    const status = await cluster.trySwarm('status');
+    rmSync(vault.address);
+    renameSync(away, vault.address);
+    assert.deepEqual([code, listImages('shop_db')], [1, ['postgres:15']], stdout);
+    assert.match(stderr, /service update paused: .*the backup before the upgrade/);
+    assert.match(status.stdout, /the update of shop_db has not happened/i);
+    assert.equal((await docker('service', 'update', '--no-resolve-image', 'shop_db')).code, 0);
+  });
 });
