@@ -71,6 +71,17 @@ test('directory probe: a database is found in its usual or its chosen folder, an
   assert.deepEqual([await find('v2/PG_VERSION', '/v2'), await find('shop/PG_VERSION')], ['PostgreSQL', '']);
 });
 
+test('directory probe: a SQLite file is found by its name and its content, but not in a cache', async (t) => {
+  const find = async (file: string, content = 'SQLite format 3\0 and pages') => {
+    const { folder, inspect } = await setUp(t, ['Thumbs.db', file]);
+    writeFileSync(join(folder, file), content);
+    return [(await inspect()).hasDatabaseFile, (await inspect({}, Number.MAX_SAFE_INTEGER)).hasDatabaseFile];
+  };
+  for (const file of ['database.sqlite', 'data/app.db']) assert.deepEqual(await find(file), [true, true], file);
+  assert.deepEqual(await find('cache/pages.db'), [undefined, undefined]);
+  assert.deepEqual(await find('upload.db', 'only a name'), [undefined, undefined]);
+});
+
 test('directory probe: what it cannot tell counts as changed', async (t) => {
   const { inspect } = await setUp(t, ['file']);
   const unknown = { mayHaveChanged: true, database: undefined };

@@ -4,6 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { posix } from 'node:path';
 import { usesCustomDriver, type EngineVolume } from '../../engine/archives/volume-folder.js';
 import type { Clock, Millis } from '../../lib/clock.js';
+import { detectDatabaseFile, HEAD_BYTES } from '../../lib/database-files.js';
 import { limits } from '../../lib/limits.js';
 import { trySystemCall } from '../../lib/system-errors.js';
 import { resolvesWithin } from '../../lib/timeout.js';
@@ -17,6 +18,8 @@ export interface DirectoryFacts {
   mayHaveChanged: boolean;
   /** The name of the database, "" if there is none, or undefined if the node cannot tell. */
   database: string | undefined;
+  /** Set if there is a database that is one file, such as SQLite's. */
+  hasDatabaseFile?: true;
 }
 
 export interface DirectoryProbe {
@@ -45,10 +48,10 @@ const DATABASE_FILES: Readonly<Record<string, string>> = {
 };
 
 /**
- * Prints the real path, the file of a database, and whether a file has changed, each before a zero byte. Only the usual
- * data folders count: a database somewhere below a mount says nothing about the program that mounts it. The time of a
- * folder shows new and deleted files, and the time of birth those that were copied with their old times. A `chown`, as in
- * many entrypoints, changes neither.
+ * Prints the real path, the file of a database, whether a file has changed, and the first bytes of files that are named
+ * like a database, each before a zero byte. Only the usual data folders count: a database somewhere below a mount says
+ * nothing about the program that mounts it. The time of a folder shows new and deleted files, and the time of birth those
+ * that were copied with their old times. A `chown`, as in many entrypoints, changes neither.
  */
 const SCRIPT = String.raw`
 top=$1 data=$2 since=$3
@@ -60,10 +63,17 @@ for folder in "$top$data" "$top/data" "$top/pgdata" "$top/data/pgdata" "$top"/[0
   for file; do [ -f "$folder/$file" ] && found=$file; done
 done
 printf '%s\0' "$found"
-[ -n "$since" ] && changed=$(find -H "$top" -newermt "@$since" -print -quit) || exit
+[ -n "$since" ] && changed=$(find -H "$top" -newermt "@$since" -print -quit) || changed=unknown
 [ -n "$changed" ] || changed=$(find -H "$top" -type f -newerct "@$since" -exec stat -c %.3W {} + |
   awk -v since="$since" '$1 > since { print "born"; exit }')
-printf '%s\0' "${'$'}{changed:+changed}"`;
+printf '%s\0' "${'$'}{changed:+changed}"
+find -H "$top" -mindepth 1 -maxdepth 2 -iname '*cache*' -prune -o \
+  -type f \( -iname '*.db' -o -iname '*.db3' -o -iname '*.sqlite' -o -iname '*.sqlite3' \) -print0 |
+  head -z -n 16 | xargs -0 -r -n 1 od -An -v -tx1 -w${HEAD_BYTES} -N${HEAD_BYTES}
+printf '\0'`;
+
+const isDatabaseHead = (hexadecimal: string): boolean =>
+  detectDatabaseFile(Buffer.from(hexadecimal.replaceAll(' ', ''), 'hex')) !== undefined;
 
 interface FileProbeOptions {
   findVolume: (name: string) => Promise<EngineVolume | undefined>;
@@ -119,13 +129,14 @@ export class FileProbe implements DirectoryProbe {
     // A driver's files are there only while a container has them.
     const hasDriver = volume !== undefined && usesCustomDriver(volume);
     const canCompare = since !== undefined && since <= clock.now() && !hasDriver;
-    const [realPath, file, changed] = await this.#run(folder, location.data_folder, canCompare ? since : undefined);
+    const [realPath, file, changed, heads] = await this.#run(folder, location.data_folder, canCompare ? since : undefined);
     if (realPath === undefined || file === undefined) return UNKNOWN;
     // The times of a shared file system are those of another clock.
     const isShared = isOnSharedMount(realPath, parseMountInfo(await readFile('/proc/self/mountinfo', 'utf8')));
     return {
       mayHaveChanged: changed !== '' || isShared,
       database: DATABASE_FILES[file] ?? (hasDriver ? undefined : ''),
+      ...(heads?.split('\n').some(isDatabaseHead) && { hasDatabaseFile: true }),
     };
   }
 

@@ -64,6 +64,7 @@ function parseRecord(record: StoredRecord): JournalEntry {
     device: parseText(record.device),
     data_folder: parseText(record.data_folder),
     database: parseText(record.database),
+    ...(record.has_database_file === true && { has_database_file: true }),
     is_project_folder: record.is_project_folder === true,
     start_epoch: parseEpoch(record.start_epoch),
     change_epoch: parseEpoch(record.change_epoch),

@@ -32,6 +32,7 @@ class Host {
   /** When a file has last changed, by the name of its volume or folder. */
   readonly modified = new Map<string, number>();
   readonly databases = new Map<string, string>();
+  readonly databaseFiles = new Set<string>();
   readonly storage: JournalStorage;
   text: string | undefined;
   isDiskFull = false;
@@ -54,7 +55,8 @@ class Host {
       inspect: ({ volume, path }, since = Infinity) => {
         this.looks++;
         const mayHaveChanged = (this.modified.get(volume || path) ?? 0) >= since;
-        return Promise.resolve({ mayHaveChanged, database: this.databases.get(volume || path) ?? '' });
+        const file = this.databaseFiles.has(volume) && ({ hasDatabaseFile: true } as const);
+        return Promise.resolve({ mayHaveChanged, database: this.databases.get(volume || path) ?? '', ...file });
       },
     };
     const hasVolume = (name: string) => Promise.resolve(!this.removed.has(name));
@@ -140,6 +142,18 @@ test('write journal: a database is recognized by its files, and the node then st
   const { looks } = host;
   await host.clock.advance(3_600_000);
   assert.deepEqual([journal.records[0]?.database, host.looks], ['PostgreSQL', looks]);
+});
+
+test('write journal: a SQLite file stays on record for the next daemon and the next task, but is no server', async () => {
+  const host = new Host();
+  const first = await host.open();
+  host.databaseFiles.add('data');
+  await (await host.start(first, taskOn('data', 5))).end();
+  await first.close();
+  host.databaseFiles.clear();
+  const next = await host.open();
+  await host.start(next, taskOn('data', 6));
+  assert.deepEqual([next.records[0]?.has_database_file, next.records[0]?.database], [true, '']);
 });
 
 test('write journal: no task starts on a new directory before its record is on disk, and other records are retried', async () => {

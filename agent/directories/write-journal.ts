@@ -95,6 +95,7 @@ export class WriteJournal {
       epoch: old?.epoch ?? 0,
       ready_epoch: old?.ready_epoch ?? 0,
       database: old?.database ?? '',
+      ...(old?.has_database_file && { has_database_file: true }),
       last_write: old?.last_write ?? formatRfc3339(now),
       in_use: record.in_use || (old?.in_use ?? false),
     };
@@ -134,9 +135,11 @@ export class WriteJournal {
   /** Looks at the directory's files, and returns whether they are a database's. Never rejects. */
   async inspect(record: WriteRecord): Promise<boolean> {
     const since = this.#entries.get(formatKey(record))?.unverified_since ?? 0;
-    const { mayHaveChanged, database } = await this.#options.probe.inspect(record, since || undefined);
+    const { mayHaveChanged, database, hasDatabaseFile } = await this.#options.probe.inspect(record, since || undefined);
     if (mayHaveChanged && since > 0) this.recordChange(record);
     if (database !== undefined) this.#update(record, (entry) => ({ ...entry, database }));
+    // It is never unset, since a look that has timed out finds none either.
+    if (hasDatabaseFile) this.#update(record, (entry) => ({ ...entry, has_database_file: true }));
     return Boolean(database);
   }
 

@@ -2,9 +2,9 @@
  * Finds the stores that the image of a service opens itself. That it has opened one is a fact, and holds a rollback.
  * That it converts logs, assets or a database which it only calls is a guess, and holds none. Pure.
  */
-import type { ServiceSpec } from '../../proto/types.js';
+import type { Node, ServiceSpec } from '../../proto/types.js';
 import { listMountWriters, type WriterView } from '../dataset/writers.js';
-import { areOverlapping } from '../directories/directory.js';
+import { areOverlapping, isSameDirectory, resolveDevice, type DataDirectory } from '../directories/directory.js';
 import { isStorePath } from '../directories/stores.js';
 import {
   holdsConvertibleData,
@@ -27,9 +27,16 @@ function isStore(view: ServiceStoreView, data: ConvertibleData): boolean {
   if (isStorePath(owner.task_template.container_spec, mount.target)) return true;
   if (mount.source === '')
     return [...view.volumes.byOwner(owner.name)].some((each) => holdsConvertibleData(each, data));
-  const writers = listMountWriters(view, mount, [...view.nodes.values()]);
-  return writers.some(({ database }) => database !== '');
+  const nodes = [...view.nodes.values()];
+  return (
+    listMountWriters(view, mount, nodes).some(({ database }) => database !== '') ||
+    nodes.some((node) => reportsDatabaseFile(node, mount.directory))
+  );
 }
+
+/** The records of all services count, since the directory may have had another owner, as before a rename. */
+const reportsDatabaseFile = ({ description }: Node, directory: DataDirectory): boolean =>
+  description?.write_records.some((record) => record.has_database_file && isSameDirectory(resolveDevice(record), directory)) ?? false;
 
 /** With `x-converts-data: true`, all data of the service counts, and that of its databases among `neighbors`. */
 export function listStores(

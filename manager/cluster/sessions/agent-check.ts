@@ -135,6 +135,7 @@ const writeRecordRule = fields<WriteRecord>({
   last_write: time,
   in_use: anything,
   database: anything,
+  has_database_file: anything,
   device: anything,
   data_folder: anything,
   start_epoch: integerBetween(0, limits.data_epoch_max),

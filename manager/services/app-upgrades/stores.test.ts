@@ -90,18 +90,19 @@ const WITH_STORE: Record<string, AppOverrides> = {
 for (const [name, settings] of Object.entries(WITH_STORE))
   test(`stores: ${name} holds a rollback`, async () => assertHeld(await open([createClient('1', settings)]), settings));
 
-test("stores: a database's files hold a rollback at any path", async () => {
-  const settings = { target: '/home/app/.app' };
-  const world = await open([createClient('1', settings)]);
-  const node = world.cluster.view.nodes.get(world.cluster.task(APP).node_id)!;
-  const write_records = [{ service: APP, volume: APP, path: '/', target: settings.target, database: 'PostgreSQL' }];
-  await world.cluster.change({
-    action: 'update',
-    kind: 'node',
-    object: makeNode({ ...node, description: { ...node.description, write_records } }),
+for (const [name, finding] of Object.entries({
+  "a server's files": { database: 'PostgreSQL' },
+  'a SQLite file': { has_database_file: true },
+}))
+  test(`stores: a volume with ${name} holds a rollback at any path`, async () => {
+    const settings = { target: '/home/app/.app' };
+    const world = await open([createClient('1', settings)]);
+    const node = world.cluster.view.nodes.get(world.cluster.task(APP).node_id)!;
+    const write_records = [{ service: APP, volume: APP, path: '/', target: settings.target, ...finding }];
+    const object = makeNode({ ...node, description: { ...node.description, write_records } });
+    await world.cluster.change({ action: 'update', kind: 'node', object });
+    await assertHeld(world, settings);
   });
-  await assertHeld(world, settings);
-});
 
 test('stores: an anonymous volume holds a rollback by what its node has found there', async () => {
   for (const [content, codes] of [

@@ -18,6 +18,8 @@ export interface WriteRecordInput {
   'start_epoch'?: (number | string | Long);
   'change_epoch'?: (number | string | Long);
   'former_name'?: (string);
+  'has_database_file'?: (boolean);
+  '_has_database_file'?: "has_database_file";
 }
 
 export interface WriteRecord {
@@ -36,4 +38,5 @@ export interface WriteRecord {
   'start_epoch': (number);
   'change_epoch': (number);
   'former_name': (string);
+  'has_database_file'?: (boolean);
 }
