@@ -19,9 +19,8 @@ export const KINDS = {
 } satisfies Record<string, Defect>;
 
 const EVERY_5_S = { healthcheck: { test: 'check', interval: '5s' } };
-/** With a written parallelism, no task starts ahead, as on the commit whose damage is recorded. */
 const web = (checks: object, update: object = {}, replicas = 2): Setup => ({
-  service: { ...checks, deploy: { replicas, update_config: { order: 'start-first', parallelism: 1, ...update } } },
+  service: { ...checks, deploy: { replicas, update_config: { order: 'start-first', ...update } } },
 });
 
 export const SETUPS = {

@@ -13,9 +13,6 @@ const withUpdate = (update: object, deploy: object = {}): Setup => ({
   },
 });
 
-const withoutParallelism = (setup: Setup): Setup =>
-  JSON.parse(JSON.stringify(setup, (key, value: unknown) => (key === 'parallelism' ? undefined : value))) as Setup;
-
 /** Deploys a good release. Returns its virtual time, and the most containers that ran at once. */
 async function measure(setup: Setup) {
   const rollout = await Rollout.found();
@@ -56,7 +53,7 @@ const EARLY: [keyof typeof SETUPS, Defect][] = [
 ];
 for (const [setup, defect] of EARLY) {
   test(`start ahead: ${setup}: a version that crashes after ${defect.after} ms replaces no task`, async () => {
-    const { command, replaced, left, failed } = await damageOf(withoutParallelism(SETUPS[setup]), defect);
+    const { command, replaced, left, failed } = await damageOf(SETUPS[setup], defect);
     assert.deepEqual([command, replaced, left, failed], ['failed', 0, setup === 'six replicas' ? 6 : 2, 0]);
   });
 }
