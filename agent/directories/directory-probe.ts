@@ -129,7 +129,11 @@ export class FileProbe implements DirectoryProbe {
     // A driver's files are there only while a container has them.
     const hasDriver = volume !== undefined && usesCustomDriver(volume);
     const canCompare = since !== undefined && since <= clock.now() && !hasDriver;
-    const [realPath, file, changed, heads] = await this.#run(folder, location.data_folder, canCompare ? since : undefined);
+    const [realPath, file, changed, heads] = await this.#run(
+      folder,
+      location.data_folder,
+      canCompare ? since : undefined,
+    );
     if (realPath === undefined || file === undefined) return UNKNOWN;
     // The times of a shared file system are those of another clock.
     const isShared = isOnSharedMount(realPath, parseMountInfo(await readFile('/proc/self/mountinfo', 'utf8')));

@@ -36,7 +36,9 @@ function isStore(view: ServiceStoreView, data: ConvertibleData): boolean {
 
 /** The records of all services count, since the directory may have had another owner, as before a rename. */
 const reportsDatabaseFile = ({ description }: Node, directory: DataDirectory): boolean =>
-  description?.write_records.some((record) => record.has_database_file && isSameDirectory(resolveDevice(record), directory)) ?? false;
+  description?.write_records.some(
+    (record) => record.has_database_file && isSameDirectory(resolveDevice(record), directory),
+  ) ?? false;
 
 /** With `x-converts-data: true`, all data of the service counts, and that of its databases among `neighbors`. */
 export function listStores(

@@ -63,7 +63,8 @@ test('app upgrade: a restore point undoes it, also after the set with its base b
   assert.equal((await ask('SELECT note FROM notes')).stdout, 'before\n');
   assert.match(await cluster.swarm('service', 'ls'), /app:1/);
 
-  const docker = (...args: string[]) => cluster.lab.exec('h1', ['docker', '-H', 'unix:///run/swarm/docker.sock', ...args]);
+  const docker = (...args: string[]) =>
+    cluster.lab.exec('h1', ['docker', '-H', 'unix:///run/swarm/docker.sock', ...args]);
   const update = async (service: string, source: string, image: string, ...flags: string[]) => {
     await cluster.lab.must('h1', ['docker', 'tag', source, image]);
     return docker('service', 'update', '--no-resolve-image', '--image', image, ...flags, service);
@@ -71,7 +72,15 @@ test('app upgrade: a restore point undoes it, also after the set with its base b
   const listImages = (service: string) => cluster.running(service).map(({ spec }) => spec.container_spec.image);
 
   await chapter("Docker's client rolls back an app that only calls the database", async () => {
-    const { stdout, stderr } = await update('shop_app', 'busybox', 'app:3', '--args', 'false', '--update-failure-action', 'rollback');
+    const { stdout, stderr } = await update(
+      'shop_app',
+      'busybox',
+      'app:3',
+      '--args',
+      'false',
+      '--update-failure-action',
+      'rollback',
+    );
     assert.match(stdout, /rolled back due to failure|rollback completed/, stderr);
     await cluster.until('the old image runs', () => listImages('shop_app').join() === 'app:1');
   });

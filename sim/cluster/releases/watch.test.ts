@@ -5,7 +5,8 @@ import test from 'node:test';
 import { KINDS, SETUPS } from './kinds.js';
 import { Rollout, type Setup } from './rollout.js';
 
-const LATE = KINDS['crashes after 33 s'];
+/** After the deploy's end, but while the update is still watched. */
+const LATE = KINDS['crashes after 20 s'];
 const GOES_BACK = SETUPS['failure_action: rollback'];
 
 async function running(setup: Setup, managers = 1): Promise<Rollout> {
@@ -19,7 +20,7 @@ async function running(setup: Setup, managers = 1): Promise<Rollout> {
 for (const [name, update] of [
   ['start-first', 'updating'],
   ['stop-first', 'updating'],
-  ['default interval', 'completed'],
+  ['default interval', 'updating'],
   ['x-ready', 'updating'],
   ['monitor: 20s', 'completed'],
   ['--rollback-on-failure', 'completed'],
@@ -90,10 +91,9 @@ test('watch: it outlasts a deploy that only scales the service, and both revisio
   const scaled = (replicas: number): Setup => ({
     service: { ...GOES_BACK.service, deploy: { replicas, update_config: { failure_action: 'rollback' } } },
   });
-  const late = KINDS['crashes after 20 s'];
   const rollout = await running(scaled(1));
-  assert.equal(await rollout.deploy('app:2', scaled(1), late), 'succeeded');
-  assert.equal(await rollout.deploy('app:2', scaled(2), late), 'succeeded');
+  assert.equal(await rollout.deploy('app:2', scaled(1), LATE), 'succeeded');
+  assert.equal(await rollout.deploy('app:2', scaled(2), LATE), 'succeeded');
   await rollout.pass(40_000);
   assert.deepEqual([...rollout.images, ...rollout.history], ['app:1', 'app:1', 'succeeded', 'failed', 'failed']);
 });
