@@ -6,8 +6,8 @@ import { createSimulatedBackend } from '../sim/cluster/history/backend.js';
 import { renderFailure } from './report.js';
 import { listUnknown, runSeed } from './seed.js';
 
-/** The last one loses a host for ever. */
-const SEEDS = [1, 2, 4, 5, 7, 8, 11, 12];
+/** The last two lose a host for ever. The very last has a stateless site with code in a VOLUME, and a volume for logs. */
+const SEEDS = [1, 2, 4, 5, 7, 8, 11, 12, 142];
 
 test('history: simulated seeds break no rule but by a known failure, and replay exactly', async () => {
   const backend = createSimulatedBackend();

@@ -212,4 +212,26 @@ export const historyMutations: readonly HistoryMutation[] = [
     isPromising: (plan) => hasNotesBackups(plan) && plan.project.services.some(({ compactsLog }) => compactsLog),
     seed: 319,
   },
+  {
+    title: 'takes the cache beside the code in a VOLUME for a database',
+    // The simulator has a model in the place of the agent's look at the files.
+    file: 'sim/cluster/host/anonymous-volumes.ts',
+    find: 'folders.some(([, { database }]) => database)',
+    replace: 'true',
+    rule: 'wrong version',
+    only: ['stateless site'],
+    isPromising: ({ project }) => project.services.some(({ stateless }) => stateless?.hasImageVolumes),
+    seed: 897,
+  },
+  {
+    title: 'holds the written rollback of a site that only calls a database',
+    file: 'manager/rules/tasks/image-verdict.ts',
+    find: '!hasStore(view, service.spec)',
+    replace: 'false',
+    rule: 'failed rollback',
+    only: ['stateless site'],
+    isPromising: ({ project }) =>
+      project.services.some(({ id, stateless, update }) => id === 'blog' && stateless && update?.['failure_action']),
+    seed: 279,
+  },
 ];
