@@ -61,7 +61,7 @@ export class CommitStatusLoop extends KeyedLoop<Options> {
   };
 
   protected async reconcile(stack: string): Promise<void> {
-    const { store, clock, confirmLead } = this.options;
+    const { clock, confirmLead } = this.options;
     await this.#updateQueue(stack, (follow) => planQueue(follow, clock.now()));
     if (!this.#findDuePost(stack)) return;
     // A former leader's status would replace a later one.
