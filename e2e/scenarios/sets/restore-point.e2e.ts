@@ -96,6 +96,7 @@ test('app upgrade: a restore point undoes it, also after the set with its base b
     assert.deepEqual([code, listImages('shop_db')], [1, ['postgres:15']], stdout);
     assert.match(stderr, /service update paused: .*the backup before the upgrade/);
     assert.match(status.stdout, /the update of shop_db has not happened/i);
-    assert.equal((await docker('service', 'update', '--no-resolve-image', 'shop_db')).code, 0);
+    const next = await docker('service', 'update', '--no-resolve-image', 'shop_db');
+    assert.equal(next.code, 0, next.stderr);
   });
 });

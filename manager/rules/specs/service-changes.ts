@@ -10,7 +10,7 @@ import { withSpecRouteLabel } from '../../../model/route/service-routes.js';
 import { isAwaitingPromotion } from '../../../model/service/canary.js';
 import { isJob, getServiceMode } from '../../../model/service/mode.js';
 import { findReplicaLimitProblem, computeAllowedReplicas } from '../../../model/service/replica-limits.js';
-import { isUpdatePaused, isUpdating } from '../../../model/service/update-state.js';
+import { isRevertedAtGate, isUpdatePaused, isUpdating } from '../../../model/service/update-state.js';
 import { differsOnlyInPolicies } from '../../../model/volume/policy.js';
 import { isSameMessage } from '../../../proto/objects.js';
 import type { Service, ServiceSpec, UpdateStatus } from '../../../proto/types.js';
@@ -84,12 +84,15 @@ export function computeUpdate(moment: StoreMoment, stored: Service, requested: S
     throw swarmError('MODE_CHANGE', { name: requested.name, mode: mode.replace('_', '-') });
   const spec = clampReplicas(stored.spec, requested);
   const isPaused = isUpdatePaused(stored);
+  // The rollback after a failed gate changes no task, and its failure must not pass to this update.
+  const isRolledBack = stored.update_status?.state === 'rollback_completed' || isRevertedAtGate(stored);
+  const isInProgress = isUpdating(stored) && !isRolledBack;
   const update_status = isPaused ? createUpdateStatus(moment, 'updating', 'update in progress') : null;
   if (differsOnlyInPolicies(stored.spec, spec)) {
     // A change of volume policies (such as backup settings) is not a new version: a rollback keeps its target, and does
     // not turn off the backups.
     const previous_spec = stored.previous_spec && withCurrentPolicies(spec, stored.previous_spec);
-    return { spec, previous_spec, update_status: isUpdating(stored) ? stored.update_status : update_status };
+    return { spec, previous_spec, update_status: isInProgress ? stored.update_status : update_status };
   }
   // `order_unset` and `parallelism_unset` record that the user has not chosen these update settings. The first deploy
   // after an upgrade of swarm-ts may change only these flags, and that must not replace the rollback target.
@@ -97,9 +100,9 @@ export function computeUpdate(moment: StoreMoment, stored: Service, requested: S
     return {
       spec,
       previous_spec: stored.previous_spec,
-      update_status: isUpdating(stored) ? stored.update_status : update_status,
+      update_status: isInProgress ? stored.update_status : update_status,
     };
-  const unversioned = isUpdating(stored) ? findUnversionedChanges(stored.spec, spec) : undefined;
+  const unversioned = isInProgress ? findUnversionedChanges(stored.spec, spec) : undefined;
   if (unversioned) {
     // Only fields that create no new version have changed, so the update in progress continues. Otherwise nothing would
     // monitor the tasks that it created, or report a rollback.
@@ -118,7 +121,7 @@ export function computeUpdate(moment: StoreMoment, stored: Service, requested: S
   }
   if (!isSameMessage(spec, stored.spec))
     return { spec, previous_spec: chooseRollbackTarget(moment, stored, spec), update_status };
-  if (!isPaused && stored.update_status?.state !== 'rollback_completed') return undefined;
+  if (!isPaused && !isRolledBack) return undefined;
   return { spec, previous_spec: stored.previous_spec, update_status };
 }
 

@@ -55,3 +55,15 @@ for (const [kind, name, settings] of [
     await world.pass();
     assert.notEqual(evaluate(world, name).phase, 'failed');
   });
+
+test('failed gate: an update that follows at once does not inherit the failure', async () => {
+  for (const settings of [{}, { labels: { team: 'shop' } }]) {
+    const world = await UpgradeWorld.open();
+    world.sets.nodes.fail('backup-store');
+    await world.update(createAppSpec('2'));
+    await world.sets.until(() => readDockerStatus(world, APP).State === 'paused');
+    assert.equal(world.service.update_status?.state, 'rollback_started');
+    await world.update(createAppSpec('1', settings));
+    assert.deepEqual(readDockerStatus(world, APP), {});
+  }
+});
