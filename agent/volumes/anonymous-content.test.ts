@@ -97,6 +97,16 @@ test('the content of a volume with an unknown past includes what earlier tasks h
   assert.equal(await scan({ ...WORDPRESS, 'wp-content/cache/a.gz': LATER }), 'cache');
 });
 
+test('in a volume with an unknown past, code that came long after its creation hides no earlier upload', async (t) => {
+  const scan = (files: Files) =>
+    scanContent({ folder: makeVolume(t, files), target: '/var/www/html' }, UNKNOWN_LIFETIME, () => false);
+  const created = (Date.now() - START) / 1000;
+  const upload = { 'sites/default/files/photo.jpg': created + LATER };
+  assert.equal(await scan({ ...WORDPRESS, ...upload, 'sites/default/files/all.css': created + 2 * LATER }), 'files');
+  assert.equal(await scan({ ...WORDPRESS, 'wp-content/plugins/shop/shop.php': created + LATER }), 'files');
+  assert.equal(await scan({ ...WORDPRESS, 'wp-config.php': created + SOON }), 'cache');
+});
+
 /** Returns a function that lets the watcher scan for a while, and returns its reports since the last call. */
 function watch(t: TestContext, folder: string, target: string, image: string, slot?: Partial<AnonymousMount>) {
   const clock = new SimClock(0);

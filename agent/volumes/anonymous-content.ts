@@ -24,17 +24,27 @@ const STARTUP_TIME: Millis = 60_000;
 /** A copy of the image's code ends this soon after its last source file. The rest are pictures, fonts and texts. */
 const COPY_TAIL: Millis = 1000;
 
-/** For a volume of which it is not known who has written what. Every file counts as written, and none as installed. */
+/** For a volume of which it is not known who has written what. Every file counts as written. */
 export const UNKNOWN_LIFETIME: ContainerLifetime = { createdAt: 0, startedAt: Infinity };
 
 type ScannedVolume = Pick<TaskAnonymousVolume, 'folder' | 'target'>;
 
 /** Returns undefined if the task has written nothing. */
-export const scanContent = async (
+export async function scanContent(
   volume: ScannedVolume,
-  lifetime: ContainerLifetime,
+  { createdAt, startedAt }: ContainerLifetime,
   shouldStop: () => boolean,
-): Promise<AnonymousContent | undefined> => (await gatherEvidence(volume, lifetime, shouldStop)).classify();
+): Promise<AnonymousContent | undefined> {
+  const lifetime = { createdAt, startedAt: Number.isFinite(startedAt) ? startedAt : await estimateFirstStart(volume) };
+  return (await gatherEvidence(volume, lifetime, shouldStop)).classify();
+}
+
+/**
+ * The engine creates the volume with its first container. Without that time, a plugin or a generated style sheet would
+ * pass for the end of a copy of the image, and all earlier uploads for a part of it.
+ */
+const estimateFirstStart = async ({ folder }: ScannedVolume): Promise<Millis> =>
+  (await lstat(folder).catch(ignoreVanished))?.birthtimeMs || Infinity;
 
 export const containsCode = async (volume: ScannedVolume): Promise<boolean> =>
   (await gatherEvidence(volume, UNKNOWN_LIFETIME, ({ hasCode }) => hasCode)).hasCode;
