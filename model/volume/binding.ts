@@ -81,10 +81,17 @@ export function hasOnlyCopiedVolumes(task: Task, service: SharingService): boole
   return volumes.length > 0 && volumes.every((source) => copied.includes(source));
 }
 
-/** Whether the task has local data for which its slot waits a while when the node goes down. */
-export function hasAwaitedVolumes(task: Task, { spec, separate_volumes }: SharingService): boolean {
-  const ignored = mayRunSeveralReplicas(spec) ? separate_volumes : [];
-  const anonymous_volumes = task.anonymous_volumes.filter(isAnonymousStore);
+/** Returns the mount sources of which each node has a copy by default. A single replica stays with its copy. */
+export const listDefaultCopies = ({ spec, separate_volumes }: SharingService): string[] =>
+  mayRunSeveralReplicas(spec) ? separate_volumes : [];
+
+/**
+ * Whether the task has local data for which its slot waits a while when the node goes down. A planned reboot must not
+ * cost the uploads in an anonymous volume either.
+ */
+export function hasAwaitedVolumes(task: Task, service: SharingService, { isReboot = false } = {}): boolean {
+  const ignored = listDefaultCopies(service);
+  const anonymous_volumes = task.anonymous_volumes.filter((volume) => isReboot || isAnonymousStore(volume));
   return listTaskVolumes({ ...task, anonymous_volumes }).some((source) => !ignored.includes(source));
 }
 

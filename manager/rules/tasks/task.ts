@@ -127,8 +127,7 @@ export function computeNodeWaitDeadline(
   const node = view.nodes.get(task.node_id);
   if (node?.spec.availability === 'drain') return undefined;
   const hasData = task.running_since !== '' || task.data_node_id === task.node_id;
-  // A planned reboot must not cost the uploads in an anonymous volume.
-  const isWorthWait = hasAwaitedVolumes(task, service) || (Boolean(node?.reboot) && task.anonymous_volumes.length > 0);
+  const isWorthWait = hasAwaitedVolumes(task, service, { isReboot: Boolean(node?.reboot) });
   if (!mayBeRunningJob(task) && !(hasData && isWorthWait)) return undefined;
   if (violatesPlacement(task, service, view)) return undefined;
   return node && computeNodeReturnDeadline(node, now);

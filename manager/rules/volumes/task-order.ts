@@ -15,7 +15,7 @@ import { hasHealthOrReadyCheck } from '../../../model/service/monitor.js';
 import { isRollingBack } from '../../../model/service/update-state.js';
 import { isRunningButNotReady } from '../../../model/task/readiness.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
-import { isUnwrittenProjectVolume, mayRunSeveralReplicas } from '../../../model/volume/binding.js';
+import { isUnwrittenProjectVolume, listDefaultCopies } from '../../../model/volume/binding.js';
 import type { Service, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { isInPod } from '../tasks/pods.js';
@@ -33,7 +33,7 @@ export function gatherOrderInput(
   action: ReplacingAction,
 ): TaskOrderContext {
   const isUnready = action === 'move' && isRunningButNotReady(old);
-  const copied = action === 'move' && mayRunSeveralReplicas(service.spec) ? service.separate_volumes : [];
+  const copied = action === 'move' ? listDefaultCopies(service) : [];
   return {
     exclusion: findStopFirstReason(old, service, view) ?? (isUnready ? { code: 'not_ready' } : undefined),
     allowsOverlap: (source) => copied.includes(source) || isUnwrittenProjectVolume(old, service.spec, source, view),

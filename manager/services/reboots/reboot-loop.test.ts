@@ -87,6 +87,26 @@ test('reboot: a task with a volume keeps running, and waits for its node even wi
   assert.notDeepEqual(nodesOf('db'), [home]);
 });
 
+test('reboot: a task stays with the uploads in an anonymous volume, and leaves a cache', async () => {
+  for (const content of ['files', 'cache'] as const) {
+    const { cluster, ask, nodesOf, boot, wanted } = await setUp();
+    await cluster.deploy('web', web(1));
+    const task = wanted()[0]!;
+    const volumes = [{ name: 'a'.repeat(64), target: '/app', content }];
+    const status = { ...task.status, written_anonymous_volumes: volumes };
+    await cluster.change({ action: 'update', kind: 'task', object: { ...task, status } });
+    await cluster.settle(10_000);
+    await ask('begin', task.node_id);
+    await cluster.settle(MINUTE);
+    await cluster.setDown(task.node_id);
+    await cluster.settle(10 * MINUTE);
+    assert.equal(nodesOf('web').includes(task.node_id), content === 'files', content);
+    await boot(task.node_id);
+    await cluster.settle(MINUTE);
+    assert.deepEqual(wanted()[0]?.anonymous_volumes, content === 'files' ? volumes : []);
+  }
+});
+
 test('reboot: it is over only when the services have their tasks again', async () => {
   const { cluster, ask, nodesOf, rebootOf, boot, wanted } = await setUp();
   await cluster.deploy('db');

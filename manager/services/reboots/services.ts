@@ -39,7 +39,8 @@ export function listServicesOnNode(view: StoreView, node: Node): Service[] {
  */
 function isMovable(view: StoreView, task: Task): boolean {
   const service = view.services.get(task.service_id);
-  return service !== undefined && isRunningReplica(task, service) && !task.run && !hasAwaitedVolumes(task, service);
+  if (!service || !isRunningReplica(task, service) || task.run) return false;
+  return !hasAwaitedVolumes(task, service, { isReboot: true });
 }
 
 /** Returns the services whose serving tasks are all on the node, each with these tasks. */
