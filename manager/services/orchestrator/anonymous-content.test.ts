@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { describeDowntimes } from '../../../model/disruption/format.js';
+import { STACK_LABEL } from '../../../model/labels.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import type { AnonymousContent } from '../../../model/volume/anonymous-content.js';
 import type { Task, TaskState } from '../../../proto/types.js';
@@ -109,7 +110,9 @@ for (const [content, isKept, isAsked] of [
     const c = await start(content);
     assert.equal(await ask(c, { web: { ...APP, args: ['again'] } }), '');
     const question = /^ANONYMOUS_DATA web: the new image .* at \/app, .* named volume .*x-cache-volumes: \[\/app\]/;
-    assert.match(await ask(c, { web: NEXT }), isAsked ? question : /^$/);
+    // A store makes it an app upgrade, and only a stack gets a backup set first.
+    const otherwise = content === 'store' ? /^UPGRADE_WITHOUT_BACKUP web: .* belongs to no stack[^\n]*$/ : /^$/;
+    assert.match(await ask(c, { web: NEXT }), isAsked ? question : otherwise);
     await update(c, NEXT);
     assert.match(describeTasks(c), isKept ? /^running h1 a$/ : /^running h\d$/);
     if (isAsked) assert.deepEqual([c.volume(A).has_data, c.volume(A).anonymous?.target], [true, '/app']);
@@ -260,4 +263,13 @@ test('anonymous volumes: a content is stored only once all managers know that fi
   await setLevel(25);
   await c.settle(1000);
   assert.equal(c.volume(A).anonymous?.content, 'files');
+});
+
+test('anonymous volumes: uploads that a release leaves are in no further backup set', async () => {
+  const labels = { [STACK_LABEL]: 'shop' };
+  const c = await start('files', { labels });
+  assert.deepEqual(c.volume(A).stacks, ['shop']);
+  await update(c, { ...NEXT, labels });
+  const { has_data, in_use, stacks } = c.volume(A);
+  assert.deepEqual({ has_data, in_use, stacks }, { has_data: true, in_use: false, stacks: [] });
 });
