@@ -8,6 +8,7 @@ import { isTaskCachePath } from '../volume/shadows.js';
 import { isStatePath } from './directory.js';
 import { isDatabasePath } from './servers.js';
 import { classifyStorage } from './storage.js';
+import { isTransientPath } from './stores.js';
 
 const LEVELS = [
   'none', // read-only, or memory that no other task can mount
@@ -34,8 +35,6 @@ const LEVEL_NEEDED = {
   second_writer: 'state',
 } satisfies Record<string, StateLevel>;
 type StateRule = keyof typeof LEVEL_NEEDED;
-
-const CACHE_PATH = /(^|[/_.-])(caches?|tmp|temp|logs?|node_modules)(\/|$)/;
 
 export const hasState = (rule: StateRule, mount: Mount): boolean => isEnough(classifyMount(mount), rule);
 
@@ -72,7 +71,7 @@ function classifyMount(mount: Mount): StateLevel {
 }
 
 function classifyTarget(target: string, isHostFolder: boolean): StateLevel {
-  if (CACHE_PATH.test(target)) return 'files';
+  if (isTransientPath(target)) return 'files';
   if (isStatePath(target) || isDatabasePath(target)) return 'state';
   return isHostFolder ? 'files' : 'data';
 }

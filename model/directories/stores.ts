@@ -8,10 +8,14 @@ import { cleanPath } from '../host-paths/entries.js';
 import { isStatePath } from './directory.js';
 import { isDatabasePath, recognizeContainerServer } from './servers.js';
 
-const DISPOSABLE_PATH = /(^|[/_.-])(caches?|tmp|temp|logs?|sessions?|node_modules)(\/|$)/;
+const TRANSIENT_PATH = /(^|[/_.-])(caches?|tmp|temp|logs?|node_modules)(\/|$)/;
+const SESSION_PATH = /(^|[/_.-])sessions?(\/|$)/;
 
-/** Whether programs usually keep logs, caches or sessions at this container path. */
-export const isDisposablePath = (target: string): boolean => DISPOSABLE_PATH.test(target);
+/** Whether programs usually keep logs, caches or temporary files at this container path. */
+export const isTransientPath = (target: string): boolean => TRANSIENT_PATH.test(target);
+
+/** Also true for sessions. They hold no task, but users would miss them, so a named volume with them counts as data. */
+export const isDisposablePath = (target: string): boolean => isTransientPath(target) || SESSION_PATH.test(target);
 
 /** Whether the container's mount at `target` is a store, whatever files its node finds there. */
 export function isStorePath(container: ContainerSpec, target: string): boolean {

@@ -24,6 +24,10 @@ export const withoutDigest = (image: string): string => image.replace(/@.*$/, ''
 /** Returns "sha256:…", or "" for a reference without a digest. */
 export const getImageDigest = (image: string): string => /@(.*)$/.exec(image)?.[1] ?? '';
 
+/** Whether the references are equal, or have the same digest. A tag differs from that tag with a digest. */
+export const isIdenticalImage = (a: string, b: string): boolean =>
+  a === b || (getImageDigest(a) !== '' && getImageDigest(a) === getImageDigest(b));
+
 /**
  * Whether `name` refers to `image`. A name without a digest matches the image with any digest. A name with a digest
  * matches only itself.

@@ -16,7 +16,7 @@
 import type { AnonymousMount } from '../../proto/gen/swarm/v1/AnonymousMount.js';
 import type { AnonymousOwner } from '../../proto/gen/swarm/v1/AnonymousOwner.js';
 import type { OnLoss, TaskSpec } from '../../proto/types.js';
-import { getImageDigest } from '../image/reference.js';
+import { isIdenticalImage } from '../image/reference.js';
 
 export type AnonymousContent = NonNullable<AnonymousMount['content']>;
 type Classified = Pick<AnonymousMount, 'content'>;
@@ -44,9 +44,5 @@ export const getAnonymousOnLoss = (volume: Classified): OnLoss => (isAnonymousSt
 export const keepsUnderNewImage = ({ content = 'store' }: Classified): boolean =>
   content === 'store' || content === 'snapshot';
 
-/** Whether two references name the same image. Without digests, only the names can be compared. */
-export const isSameImage = (a: string, b: string): boolean =>
-  a === b || (getImageDigest(a) !== '' && getImageDigest(a) === getImageDigest(b));
-
 export const suitsImage = (owner: AnonymousOwner, { container_spec: { image } }: TaskSpec): boolean =>
-  keepsUnderNewImage(owner) || owner.image === undefined || isSameImage(owner.image, image);
+  keepsUnderNewImage(owner) || owner.image === undefined || isIdenticalImage(owner.image, image);

@@ -7,7 +7,7 @@ import type { ContainerSpec, ServiceSpec } from '../../proto/types.js';
 import type { ImageSummaries } from '../image/config.js';
 import { formatLibcWarning } from '../image/libc.js';
 import { POSTGRES_HOME, inferPostgresLibc, isOfficialPostgres, parsePostgresMajor } from '../image/postgres.js';
-import { getImageDigest, withoutDigest } from '../image/reference.js';
+import { isIdenticalImage, withoutDigest } from '../image/reference.js';
 import { createQuestion, type Question } from '../questions/question.js';
 import { listPlaceholderNames } from '../variables/placeholders.js';
 import { normalizeMountTarget } from '../volume/anonymous.js';
@@ -36,7 +36,7 @@ function findImageChange(
   images: ImageSummaries,
 ): { old: PostgresImage; next: PostgresImage; source: string } | undefined {
   const [old, next] = [former, container].map(({ image }) => identifyPostgres(image, images));
-  if (!old || !next || isSameImage(old.name, next.name)) return undefined;
+  if (!old || !next || isIdenticalImage(old.name, next.name)) return undefined;
   const source = listDataMountSources(former).find((one) => container.mounts.some((mount) => mount.source === one));
   return source === undefined ? undefined : { old, next, source };
 }
@@ -79,9 +79,6 @@ function describeCollationChange(spec: ServiceSpec, before: ServiceSpec, images:
   const warning = formatLibcWarning(inferPostgresLibc(old.name), inferPostgresLibc(next.name));
   return warning === '' ? [] : [`${spec.name}: ${warning}`];
 }
-
-const isSameImage = (a: string, b: string): boolean =>
-  a === b || (getImageDigest(a) !== '' && getImageDigest(a) === getImageDigest(b));
 
 /**
  * Returns the sources of the mounts with the data directory. A service that only uses the image's client programs has

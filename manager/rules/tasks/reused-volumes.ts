@@ -3,13 +3,9 @@
  * behind on another node. A cache has no `Volume` record, so that nothing waits for it, moves it or backs it up. Pure.
  */
 import { ANONYMOUS_CONTENT_LEVEL } from '../../../model/features/levels.js';
+import { isIdenticalImage } from '../../../model/image/reference.js';
 import { isRollingBack } from '../../../model/service/update-state.js';
-import {
-  isAnonymousStore,
-  isSameImage,
-  keepsUnderNewImage,
-  mayBeData,
-} from '../../../model/volume/anonymous-content.js';
+import { isAnonymousStore, keepsUnderNewImage, mayBeData } from '../../../model/volume/anonymous-content.js';
 import { keepsAnonymousVolume } from '../../../model/volume/anonymous.js';
 import type { Service, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
@@ -36,7 +32,7 @@ export function findReusedVolumes(
   if (volumes.length === 0 || getClusterLevel(view) < ANONYMOUS_CONTENT_LEVEL) return undefined;
   const { spec } = service;
   const recorded = listSlotAnonymousVolumes(view, spec, last).map(({ target }) => target);
-  const hasSameImage = isSameImage(last.spec.container_spec.image, spec.task_template.container_spec.image);
+  const hasSameImage = isIdenticalImage(last.spec.container_spec.image, spec.task_template.container_spec.image);
   const reused_volumes = volumes
     .filter((volume) => !mayBeData(volume) && keepsAnonymousVolume(spec, volume.target))
     .filter(({ target }) => !recorded.includes(target))

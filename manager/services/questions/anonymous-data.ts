@@ -4,6 +4,7 @@
  */
 import { formatShortList } from '../../../lib/short-list.js';
 import { hasBuiltImage, haveSameCommand, haveSameImage } from '../../../model/directories/programs.js';
+import { isIdenticalImage } from '../../../model/image/reference.js';
 import { getNodeName } from '../../../model/node/name.js';
 import type { ChangeProposal } from '../../../model/questions/proposal.js';
 import { createQuestion, type Question } from '../../../model/questions/question.js';
@@ -20,12 +21,7 @@ import {
   normalizeMountTarget,
   RETENTION_DAYS_TEXT,
 } from '../../../model/volume/anonymous.js';
-import {
-  isSameImage,
-  keepsUnderNewImage,
-  mayBeData,
-  selectMoreValuable,
-} from '../../../model/volume/anonymous-content.js';
+import { keepsUnderNewImage, mayBeData, selectMoreValuable } from '../../../model/volume/anonymous-content.js';
 import { mayHaveOnlySnapshot, resolveContent } from '../../../model/volume/anonymous-paths.js';
 import { hasLocalData, listAllowedNodes, mayHaveBeenFilled } from '../../../model/warnings/volume-context.js';
 import type { AnonymousVolume } from '../../../proto/gen/swarm/v1/AnonymousVolume.js';
@@ -115,10 +111,10 @@ function needsConsentForImage(
 ): boolean {
   const [old, next] = [former.task_template.container_spec.image, spec.task_template.container_spec.image];
   const owner = view.volumes.get(volume.name)?.anonymous;
-  if (!mayBeData(volume) || keepsUnderNewImage(volume) || isSameImage(owner?.image ?? old, next)) return false;
+  if (!mayBeData(volume) || keepsUnderNewImage(volume) || isIdenticalImage(owner?.image ?? old, next)) return false;
   if (volume.content === 'files') return !isRollback && !view.services.byName(spec.name)?.docker_semantics;
   const isOfNextImage = ({ anonymous }: Volume): boolean =>
-    anonymous?.target === volume.target && isSameImage(anonymous.image ?? '', next);
+    anonymous?.target === volume.target && isIdenticalImage(anonymous.image ?? '', next);
   return !isRollback || ![...view.volumes.byOwner(spec.name)].some(isOfNextImage);
 }
 
