@@ -210,7 +210,7 @@ export const historyMutations: readonly HistoryMutation[] = [
     rule: 'false suspicion',
     only: ['volume backup'],
     isPromising: (plan) => hasNotesBackups(plan) && plan.project.services.some(({ compactsLog }) => compactsLog),
-    seed: 319,
+    seed: 329,
   },
   {
     title: 'takes the cache beside the code in a VOLUME for a database',
