@@ -1,4 +1,4 @@
-import { credentials, experimental, Server, ServerCredentials } from '@grpc/grpc-js';
+import { credentials, experimental, Metadata, Server, ServerCredentials } from '@grpc/grpc-js';
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
@@ -12,6 +12,7 @@ import type { ManagerMessage } from '../../../proto/gen/swarm/v1/ManagerMessage.
 import { Dispatcher as DispatcherClient } from '../../../proto/load.js';
 import { makeConfig, makeNode, makeService, makeTask } from '../../../proto/objects.js';
 import { createAuthInterceptor } from '../../../proto/rpc/authorize.js';
+import { stateOwnLevel } from '../../../proto/rpc/feature-level.js';
 import { createAgentLinks } from '../../agent-links.js';
 import { storeWith } from '../../testing/store.js';
 import { createSessionRpcHandler } from './service.js';
@@ -90,7 +91,7 @@ function next<T>(
 
 test('dispatcher: over gRPC: a session from hello to the removal of its node', async (t) => {
   const { store, client } = await served(t);
-  const stream = client.Session();
+  const stream = client.Session(stateOwnLevel(new Metadata()));
   const messages: AsyncIterator<ManagerMessage> = stream[Symbol.asyncIterator]();
   stream.write({ hello: { description: { hostname: 'h', feature_level: FEATURE_LEVEL } } });
   assert.ok(await next(messages, (m) => m.welcome));
@@ -121,7 +122,7 @@ test('dispatcher: over gRPC: a full set that is too large for one message arrive
   const object = makeTask({ ...stored, spec: { container_spec: { configs } } });
   await store.update(() => [{ action: 'update', kind: 'task', object }]);
 
-  const stream = client.Session();
+  const stream = client.Session(stateOwnLevel(new Metadata()));
   const messages: AsyncIterator<ManagerMessage> = stream[Symbol.asyncIterator]();
   stream.write({ hello: { description: { hostname: 'h', feature_level: FEATURE_LEVEL } } });
   const got: string[] = [];
@@ -143,7 +144,7 @@ test('dispatcher: over gRPC: a hello during an election is handled at its end', 
       return ready(signal);
     };
   });
-  const stream = client.Session();
+  const stream = client.Session(stateOwnLevel(new Metadata()));
   const messages: AsyncIterator<ManagerMessage> = stream[Symbol.asyncIterator]();
   stream.write({ hello: { description: null } });
   await waits;
@@ -155,7 +156,7 @@ test('dispatcher: over gRPC: a hello during an election is handled at its end', 
 
 test('dispatcher: over gRPC: a stream that breaks leaves the node without a session', async (t) => {
   const { dispatcher, client } = await served(t);
-  const stream = client.Session();
+  const stream = client.Session(stateOwnLevel(new Metadata()));
   const messages: AsyncIterator<ManagerMessage> = stream[Symbol.asyncIterator]();
   stream.write({ hello: { description: null } });
   await next(messages, (m) => m.welcome);
