@@ -39,6 +39,8 @@ async function setUp(t: TestContext) {
 
 test('sealed database: values are not readable on the disk, and outlast a change of keys', async (t) => {
   const { world, open, files } = await setUp(t);
+  // The fixed id begins with zeros, as which LevelDB's keys end. It would seem to occur before one new id in 256.
+  await world.cipher.rotateKey();
   const db = open();
   const keys = Array.from({ length: 150 }, (_, i) => `key${i}`);
   await db.write(keys.map((key) => [key, SECRET]));
