@@ -72,7 +72,7 @@ test('a drain warns of tasks that leave their local volumes behind', async () =>
   const nfs = { volume_options: { driver_config: { options: { type: 'nfs', device: ':/data' } } } };
   const shared = { volume_options: { driver_config: { name: 'rexray' } } };
   for (const one of [
-    task('t1', mounting(volume('data', local), volume('cache'))),
+    task('t1', mounting(volume('data', local), volume('media'), volume('cache'))),
     task('t2', { slot: 2, ...mounting(volume('data')) }),
     task('t3', { slot: 3, ...mounting(volume('far', nfs), volume('wide', shared), volume('')) }),
     task('t4', { slot: 0, ...mounting(volume('data')) }),
@@ -84,7 +84,7 @@ test('a drain warns of tasks that leave their local volumes behind', async () =>
   assert.deepEqual(await fake.swarm(['node', 'update', '--availability', 'drain', 'n2']), {
     code: 0,
     out: 'n2\n',
-    err: 'Warning: local volumes stay on host-2, so these tasks start with empty ones if they move to another node: web.1 (cache, data); web.2 (data); web.7 (node-7, {{index .Task.Slot 9}}). "swarm volume cp" copies volumes\n',
+    err: 'Warning: local volumes stay on host-2, so these tasks start with empty ones if they move to another node: web.1 (data, media); web.2 (data); web.7 (node-7, {{index .Task.Slot 9}}). "swarm volume cp" copies volumes\n',
   });
   assert.equal((await fake.swarm(['node', 'update', '--availability', 'active', 'n2'])).err, '');
 });

@@ -36,7 +36,7 @@ test('x-standby is refused for a service that could not fail over', () => {
     [db({ autoscale: {} }), /autoscaled/],
     [db({ task_template: { network_owner: 'vpn' } }), /network namespace/],
     [db({ task_template: { networks: [] } }), /overlay network/],
-    [db({ volumes: [{ ...policy, shared_by_tasks: true }] }), /x-shared/],
+    [db({ volumes: [{ ...policy, shared_by_tasks: true }] }), /must not be shared/],
     [db({ volumes: [{ ...policy, on_loss: 'empty' }] }), /"empty"/],
     [db({ stack_backup: { target: 't' } }), /the method "stop"/],
     [db({}, { mounts: [{ ...data, volume_options: { driver_config: { name: 'nfs' } } }] }), /a driver/],

@@ -308,7 +308,7 @@ test('auto-update: settings that could never work, or would cause harm, are refu
     assert.rejects(services.create({ spec: { ...spec('web'), ...change } }), { message });
   const container = (container_spec: ContainerSpecInput) => ({ task_template: { container_spec } });
   await refused({ auto_update: '4 am' }, /write five fields/);
-  await refused(container({ image: pinned(1, 'host:5000/web') }), /needs an image with a tag.* --auto-update ""/);
+  await refused(container({ image: pinned(1, 'host:5000/web') }), /needs an image with a tag.* --auto-update '' web/);
   await refused(container({ image: 'web', never_pull: true }), /needs a registry/);
   await refused({ mode: { global_job: {} } }, /give the job a schedule/);
   assert.ok(await services.create({ spec: { ...spec('web'), ...container({ image: 'host:5000/web' }) } }));

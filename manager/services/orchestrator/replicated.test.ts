@@ -169,7 +169,7 @@ for (const what of ['a task with a local volume', 'a task of a global service'])
 test('an update of a task with a local volume waits for its node, and stops no other task meanwhile', async () => {
   const mounts = [{ type: 'volume', source: 'data', target: '/data' } as const];
   const template = (image: string) => ({ task_template: { container_spec: { image, mounts } } });
-  const w = await world(2, template('v1'), 1);
+  const w = await world(2, { ...template('v1'), volumes: [{ source: 'data', separate_copies: true }] }, 1);
   await w.settle();
   await w.addNode('n2');
   await w.write({ action: 'update', kind: 'task', object: { ...w.tasks('web')[1]!, node_id: 'n2' } });

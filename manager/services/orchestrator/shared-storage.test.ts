@@ -297,14 +297,19 @@ test('host folder: removing a lost node needs consent, also if the service that 
   const notes = run('notes:1', { type: 'bind', source: '/srv/notes', target: '/data' });
   const cases = [
     // The node has last looked at the folder before the first write.
-    { entry: { content: 'empty', written: true, services: ['removed'] }, isMounted: false, asks: true },
-    { entry: { content: 'empty', written: true, services: ['removed'] }, isMounted: true, asks: true },
-    { entry: { content: 'files' }, isMounted: true, asks: true },
-    { entry: { content: 'files' }, isMounted: false, asks: false },
-    { entry: { content: 'empty' }, isMounted: true, asks: false },
-  ] satisfies { entry: HostPathInput; isMounted: boolean; asks: boolean }[];
-  for (const { entry, isMounted, asks } of cases) {
-    const cluster = await VolumeCluster.start();
+    { entry: { content: 'empty' }, wasWritten: true, isMounted: false, asks: true },
+    { entry: { content: 'empty' }, wasWritten: true, isMounted: true, asks: true },
+    { entry: { content: 'files' }, wasWritten: false, isMounted: true, asks: true },
+    { entry: { content: 'files' }, wasWritten: false, isMounted: false, asks: false },
+    { entry: { content: 'empty' }, wasWritten: false, isMounted: true, asks: false },
+  ] satisfies { entry: HostPathInput; wasWritten: boolean; isMounted: boolean; asks: boolean }[];
+  for (const { entry, wasWritten, isMounted, asks } of cases) {
+    const cluster = wasWritten ? await startWithFolder('/srv/notes') : await VolumeCluster.start();
+    if (wasWritten) {
+      await cluster.deploy('removed', notes);
+      await cluster.settle(SECOND);
+      await cluster.change({ action: 'remove', kind: 'service', object: cluster.view.services.byName('removed')! });
+    }
     await setDown(cluster, 'h1');
     if (isMounted) await cluster.deploy('db', { ...notes, mode: { replicated: { replicas: 0 } } });
     const view = createStoreDraft(cluster.view);
