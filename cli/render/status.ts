@@ -78,10 +78,7 @@ export function renderStatus(health: Health, shouldTruncate: boolean): string {
     counts ? `${headline} ${formatCounts(counts)}` : problemGroups.length > 0 ? headline : 'This node is well.',
     ...(mayBeOutdated ? ["This is from this manager's own copy of the state, which may be outdated."] : []),
     ...renderTruncated(problemGroups, PROBLEM_GROUPS_MAX, renderProblemGroup),
-    ...renderSection(
-      'Risks:',
-      health.risks.map((risk) => `${capitalize(risk)}.`),
-    ),
+    ...renderSection('Risks:', health.risks.map(formatSentence)),
     ...renderSection('Under way:', under_way),
     ...renderTruncated(canaryStatistics, LINES_MAX, renderCanaryStatistics),
     ...renderSection(
@@ -92,9 +89,12 @@ export function renderStatus(health: Health, shouldTruncate: boolean): string {
       `${DATA_AT_RISK_TITLE}:`,
       describeDataAtRisk(health.data_at_risk, now, shouldTruncate ? undefined : Infinity),
     ),
-    ...(notes.length > 0 ? ['', ...notes.map((note) => `${capitalize(note)}.`)] : []),
+    ...(notes.length > 0 ? ['', ...notes.map(formatSentence)] : []),
   ]);
 }
+
+/** A first word with a colon is the name of an object, which must keep its case. */
+const formatSentence = (text: string): string => `${/^\S+: /.test(text) ? text : capitalize(text)}.`;
 
 /**
  * Renders advice as a list if it contains commands, and otherwise as one line. In the list, each sentence has steps to
