@@ -54,8 +54,9 @@ export const addCommand: AddCommand = (command, app) => {
       'after',
       `
 The leader polls the branch, and deploys each new commit as "swarm stack deploy --build --prune"
-would. A failed release is rolled back, unless it upgrades an app. Only the newest commit counts.
-A rollback, restore or edit by hand pauses the following, and so does a stop until its start.
+would. A failed release is rolled back, unless the new image may have converted a store of its own.
+Only the newest commit counts. A rollback, restore or edit by hand pauses the following, and so
+does a stop until its start.
 
 With a token that may write commit statuses, GitHub, GitLab, Gitea and Forgejo show the result of
 each commit. While the command waits for a commit, it prints the log of its build.
