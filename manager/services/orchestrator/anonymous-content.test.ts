@@ -118,6 +118,17 @@ for (const [content, isKept, isAsked] of [
     if (isAsked) assert.deepEqual([c.volume(A).has_data, c.volume(A).anonymous?.target], [true, '/app']);
   });
 
+test('anonymous volumes: the advice copies the folder with the data, and not the code around it', async () => {
+  const copy = 'run "swarm cp web.1:FOLDER/. - | swarm volume cp - h1:VOLUME"';
+  for (const [content, steps] of [
+    ['files', `along, ${copy}`],
+    ['store_with_code', `along, stop the service and ${copy}`],
+  ] as const) {
+    const question = await ask(await start(content), { web: NEXT });
+    assert.ok(question.includes(steps) && !question.includes(A), question);
+  }
+});
+
 test("anonymous volumes: only a database makes a rollback, or a service with Docker's semantics, ask", async () => {
   for (const content of ['files', 'store_with_code'] as const) {
     const c = await start(content);

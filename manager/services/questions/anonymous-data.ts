@@ -31,7 +31,7 @@ import { withStoredIds } from '../../rules/validate/against-stored.js';
 import type { StoreView } from '../../store/types.js';
 import type { QuestionRule } from './context.js';
 
-type WrittenVolume = Pick<AnonymousVolume, 'name' | 'node_id' | 'target' | 'written_bytes' | 'content'>;
+type WrittenVolume = Pick<AnonymousVolume, 'name' | 'node_id' | 'slot' | 'target' | 'written_bytes' | 'content'>;
 
 interface Replacement {
   spec: ServiceSpec;
@@ -166,8 +166,9 @@ function listKeptVolumes(view: StoreView, { spec, former }: Replacement): Writte
     const target = anonymous?.target ?? '';
     const isInUse = tasks.some(({ anonymous_volumes }) => anonymous_volumes.some((each) => each.name === name));
     const isKept = tasks.length > 0 ? isInUse : anonymous && isKeptForNextTask(former, anonymous);
+    const slot = anonymous?.slot ? `${former.name}.${anonymous.slot}` : former.name;
     return isKept && !isCacheVolume(spec, target) && !isCopied(target)
-      ? { name, node_id, target, written_bytes: 0, ...(anonymous?.content && { content: anonymous.content }) }
+      ? { name, node_id, slot, target, written_bytes: 0, ...(anonymous?.content && { content: anonymous.content }) }
       : [];
   });
 }
@@ -204,12 +205,16 @@ function askAboutData(view: StoreView, replacement: Replacement, target: string,
   const hosts = formatShortList([...new Set(copies.map(getHost))]);
   if (keepsVolume(replacement, target)) {
     const hasDatabase = copies.some(({ content }) => content === 'store_with_code');
+    // A copy of the whole volume would bring the old code along, and put the data at another path.
+    const copyFolder = `"swarm cp ${largest.slot}:FOLDER/. - | swarm volume cp - ${getHost(largest)}:VOLUME"`;
     return createQuestion(
       'ANONYMOUS_DATA',
       [spec.name],
       `${spec.name}: the new image gets a new anonymous volume at ${target}, since the old one would hide its files. ` +
         `The old one stays on ${hosts}, with ${hasDatabase ? 'a database' : 'files that may be data, such as uploads'}. ` +
-        `To keep them through every deploy, mount a named volume at the folder that has them, and at no code. ${remedy}`,
+        `To keep that data through every deploy, mount a named volume at its folder, which must have no code. ` +
+        `To take it along, ${hasDatabase ? 'stop the service and ' : ''}run ${copyFolder} with the volume's full name, ` +
+        `and then accept this change. ${formatCacheAdvice([target])}`,
     );
   }
   return createQuestion(
