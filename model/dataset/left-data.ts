@@ -13,7 +13,7 @@ import { containsLocation, isSameLocation, type TrackedMount } from '../director
 import { cleanPath, hasContent } from '../host-paths/entries.js';
 import { withoutDigest } from '../image/reference.js';
 import { readStackLabel } from '../labels.js';
-import { keepsAnonymousVolume } from '../volume/anonymous.js';
+import { isKeptForNextTask } from '../volume/anonymous.js';
 import { buildFirstSlotTask } from '../volume/policy.js';
 import { hasLocalData } from '../warnings/volume-context.js';
 import { findLastUse, getDataEpoch, hasServed, isData } from './admit.js';
@@ -207,8 +207,9 @@ function findCoveredFolder(view: DataView, change: ServiceChange, mount: Tracked
     .filter((use) => isBelow(mount, use) && (!named || isBelow(use, named)))
     .sort((a, b) => b.target.length - a.target.length);
   const outer = anonymous ?? named;
-  if (!outer || !mounts.holdsData(outer) || !mounts.mayHoldData(mount) || mounts.isReproducible(mount))
-    return undefined;
+  // A slot keeps an anonymous volume only if its node has found data there, so its path does not matter.
+  if (!outer || !(anonymous || mounts.holdsData(outer))) return undefined;
+  if (!mounts.mayHoldData(mount) || mounts.isReproducible(mount)) return undefined;
   if (listPathStates(view.nodes.values(), mount).some(({ content }) => content === 'file')) return undefined;
   const folder = posix.relative(outer.target, mount.target);
   if (isSameLocation({ ...outer, path: posix.join(outer.path, folder) }, mount)) return undefined;
@@ -229,8 +230,10 @@ function listAnonymousUses(view: DataView, { stored, mounts: { spec } }: Service
   if (!stored) return [];
   return listServiceWriters(view, spec.name).flatMap((writer) => {
     const { volume, target, node_id, database } = writer;
-    const isOfSlot = [...view.volumes.byName(volume)].some(({ anonymous }) => anonymous?.service === spec.name);
-    if (!isOfSlot || !keepsAnonymousVolume(spec, target)) return [];
+    const isKept = [...view.volumes.byName(volume)].some(
+      ({ anonymous }) => anonymous?.service === spec.name && isKeptForNextTask(spec, anonymous),
+    );
+    if (!isKept) return [];
     const served = [...view.tasks.byService(stored.id)].filter(({ running_since }) => running_since !== '');
     const served_epoch = served.reduce((epoch, task) => Math.max(epoch, getDataEpoch(task)), 0);
     const use = makeDatasetUse({

@@ -29,6 +29,21 @@ test("anonymous volumes: a new mount that hides a folder of a slot's volume is a
   assert.deepEqual([c.shown('web'), shop.plan(withMount('/data/uploads', 'app:2'))], ['running on h1', '']);
 });
 
+test('anonymous volumes: a new mount asks before it hides uploads or a database beside code, but not a cache', async () => {
+  for (const content of ['files', 'store_with_code', 'cache'] as const) {
+    const shop = await Shop.start();
+    await shop.write(withMount());
+    const task = shop.cluster.task('web');
+    const written_anonymous_volumes = [{ name: 'a'.repeat(64), target: '/var/www/html', content }];
+    const object = { ...task, status: { ...task.status, written_anonymous_volumes } };
+    await shop.cluster.change({ action: 'update', kind: 'task', object });
+
+    assert.match(shop.plan(withMount('/var/www/html/uploads')), content === 'cache' ? /^$/ : /hides the files/, content);
+    // A new image gets a new volume, about which another question asks.
+    assert.equal(shop.plan(withMount('/var/www/html/uploads', 'app:2')), '', content);
+  }
+});
+
 test("anonymous volumes: another data folder in a slot's volume is asked about, and stops a rollback once it has served", async () => {
   const target = '/var/lib/postgresql/data';
   const withFolder = (path: string): ServiceSpec =>
