@@ -33,7 +33,7 @@ const flags: readonly FlagDefinition<ServiceDraft>[] = [
   ),
   textFlag(
     '--auto-update <cron>',
-    'When to look for a newer image of the tag, such as "0 4 * * *" (UTC). An update that fails is rolled back, unless its image may have converted data',
+    'When to look for a newer image of the tag, such as "0 4 * * *" (UTC). An update that fails is rolled back, unless its image has opened a store, such as a volume at /data',
     (draft, value) => {
       draft.spec.auto_update = value;
     },

@@ -91,7 +91,7 @@ const updateConfig = withZero(
     delay: field(duration, 'How long to wait between two groups of tasks.'),
     failure_action: field(
       oneOf('pause', 'continue', 'rollback'),
-      'What happens if too many new tasks fail. Default: `pause`, but `rollback` for updates with `x-auto-update`, unless the new image may have converted data. In `rollback_config`, `rollback` means `pause`.',
+      'What happens if too many new tasks fail. Default: `pause`, but `rollback` for updates with `x-auto-update`, unless the new image has opened a store, such as a volume at /data. In `rollback_config`, `rollback` means `pause`.',
     ),
     monitor: field(
       duration,

@@ -135,7 +135,7 @@ async function describeWatch(app: App, revision: StackRevision): Promise<string 
   const target = findLateRollbackTarget(revisions.filter((each) => each.number <= number));
   if (!target) return 'No automatic rollback can follow, since there is no good release to return to';
   const faults = errors > 0 ? 'keeps crashing or answers with errors' : 'keeps crashing';
-  const exception = gate ? ', unless the new image may have converted data' : '';
+  const exception = gate ? ', unless a new image has opened a store, such as a volume at /data' : '';
   return `If this release ${faults} within ${formatDuration(millisToNanos(crashes))}, the leader returns to revision ${target.number}${exception}. "swarm status" will say so`;
 }
 

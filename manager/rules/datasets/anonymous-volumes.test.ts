@@ -38,7 +38,11 @@ test('anonymous volumes: a new mount asks before it hides uploads or a database 
     const object = { ...task, status: { ...task.status, written_anonymous_volumes } };
     await shop.cluster.change({ action: 'update', kind: 'task', object });
 
-    assert.match(shop.plan(withMount('/var/www/html/uploads')), content === 'cache' ? /^$/ : /hides the files/, content);
+    assert.match(
+      shop.plan(withMount('/var/www/html/uploads')),
+      content === 'cache' ? /^$/ : /hides the files/,
+      content,
+    );
     // A new image gets a new volume, about which another question asks.
     assert.equal(shop.plan(withMount('/var/www/html/uploads', 'app:2')), '', content);
   }
