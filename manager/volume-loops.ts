@@ -15,6 +15,7 @@ import { createSetRestoreProcedure } from './data/backups/set-restore.js';
 import type { StandbyObserverOptions } from './data/standby/observer.js';
 import { StandbyLoop } from './data/standby/standby-loop.js';
 import { createSurveyFunction } from './data/volumes/ask-node.js';
+import { LeftVolumeCleaner } from './data/volumes/left-volume-cleaner.js';
 import { createMoveProcedure } from './data/volumes/move.js';
 import { NodeSurveyor } from './data/volumes/node-surveyor.js';
 import { VolumeOperationLoop, type VolumeProcedures } from './data/volumes/operations.js';
@@ -68,6 +69,7 @@ export function createVolumeLoops(options: VolumeLoopOptions): LeaderLoop[] {
     new VolumeOperationLoop({ ...options, procedures }),
     new BackupScheduler(options),
     new PrivateCopyCleaner(options),
+    new LeftVolumeCleaner(options),
     new RepositoryUpkeepLoop(options),
     new HolderLoop(options),
     new ArchiveLoop(options),

@@ -78,11 +78,11 @@ export function createSurveyHandlers(
       if (!marked) throw swarmError('NOT_FOUND', { kind: 'volume', ref: name });
       return marked;
     },
-    'volume-remove': async ({ name }) => {
+    'volume-remove': async ({ name, keepsContainers = false }) => {
       const containers = await engine.listContainers({ volume: name }, true);
       // The containers of terminated tasks are only kept for their logs, so they may be removed.
       const others = containers.filter(
-        (container) => !EXITED_STATES.has(container.State) || !isTaskContainer(container),
+        (container) => keepsContainers || !EXITED_STATES.has(container.State) || !isTaskContainer(container),
       );
       if (others.length > 0) throw createInUseError(name, others);
       for (const { Id: id } of containers) await engine.removePlaceholder(id);

@@ -9,10 +9,11 @@
  * - 'copied': put there by a user
  */
 import type { EngineVolume } from '../../engine/archives/volume-folder.js';
-import { parseTime, type Millis } from '../../lib/clock.js';
+import { formatRfc3339, parseTime, type Millis } from '../../lib/clock.js';
 import { getNodeName } from '../../model/node/name.js';
 import { listVolumeNamesOnNode } from '../../model/service/local-volumes.js';
 import { formatTaskName } from '../../model/task/name.js';
+import { getRetentionDeadline } from '../../model/volume/anonymous.js';
 import { summarizeCopy, type CopySummary } from '../../model/volume/copy-status.js';
 import { formatCloneVolumeName, listClonesWithData } from '../../model/volume/standby.js';
 import type { AnonymousVolume } from '../../proto/gen/swarm/v1/AnonymousVolume.js';
@@ -165,20 +166,25 @@ function getState({ copy, anonymous, isStandby }: VolumeRow): string {
   return anonymous.kept_until !== '' && anonymous.is_written ? 'kept' : 'anonymous';
 }
 
-/** `kept_until` can be in the past, if the task's container still exists and so prevents the volume's removal. */
-function listAnonymousRemarks({ target, kept_until, is_written }: AnonymousVolume, now: Millis): string[] {
-  const isKept = is_written && parseTime(kept_until) > now;
-  return [target, ...(isKept ? [`until ${kept_until.slice(0, 16).replace('T', ' ')} UTC`] : [])];
-}
+/** A deadline can be in the past, if the task's container still exists and so prevents the volume's removal. */
+const formatDeadline = (deadline: Millis, now: Millis): string =>
+  deadline > now ? `until ${formatRfc3339(deadline).slice(0, 16).replace('T', ' ')} UTC` : '';
+
+const listAnonymousRemarks = ({ target, kept_until, is_written }: AnonymousVolume, now: Millis): string[] => [
+  target,
+  is_written ? formatDeadline(parseTime(kept_until), now) : '',
+];
 
 /** The record's `missing` is 'present', unless the managers have found the true copy gone or replaced. */
 function listRemarks(row: VolumeRow, now: Millis): string[] {
   const { operation, missing: trueCopyPresence = 'present' } = findTrueCopyRecord(row) ?? {};
+  const unusedSince = findTrueCopyRecord(row)?.anonymous?.unused_since;
   return [
     row.absence || (trueCopyPresence === 'present' ? '' : 'missing'),
     operation ? `${operation.kind} under way` : '',
     ...(row.copy?.volume.host_folder ? ['host folder', row.copy.volume.host_folder.path] : []),
     ...(row.copy?.volume.anonymous ? ['anonymous', row.copy.volume.anonymous.target] : []),
+    ...(unusedSince ? [formatDeadline(getRetentionDeadline({ endedAt: parseTime(unusedSince) }), now)] : []),
     ...(row.anonymous && !row.copy ? listAnonymousRemarks(row.anonymous, now) : []),
   ];
 }

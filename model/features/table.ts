@@ -26,7 +26,12 @@ export const FEATURES: readonly Feature[] = [
   {
     name: "volumes with Docker's semantics",
     level: 25,
-    indicators: ['Service.docker_semantics', 'StackRevision.docker_services'],
+    indicators: [
+      'Service.docker_semantics',
+      'StackRevision.docker_services',
+      'AnonymousOwner.docker_semantics',
+      'AnonymousOwner.unused_since',
+    ],
   },
   { name: 'copies of a volume by default', level: 25, indicators: ['Service.separate_volumes'] },
 ];

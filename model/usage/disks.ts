@@ -3,6 +3,7 @@ import { formatBytes } from '../../lib/format.js';
 import { limits } from '../../lib/limits.js';
 import type { DiskFill } from '../../proto/gen/swarm/v1/DiskFill.js';
 import type { DiskFiller } from '../../proto/gen/swarm/v1/DiskFiller.js';
+import { isAnonymousName } from '../volume/anonymous.js';
 
 type DiskUsage = Pick<DiskFill, 'used' | 'total'>;
 
@@ -48,7 +49,11 @@ const FILLER_KINDS = {
   images: { name: () => 'images in use' },
   volume: {
     name: ({ name }) => `volume ${name}`,
-    remedy: ({ name }) => `Delete data in ${name}, or move it to a larger node with "swarm volume move"`,
+    remedy: ({ name }, node) =>
+      `Delete data in ${name}, or move it to a larger node with "swarm volume move"` +
+      (isAnonymousName(name)
+        ? `. If "swarm volume ls" shows no service for it, and you do not need its data, use "swarm volume rm --force ${node}:${name}"`
+        : ''),
   },
   task_files: {
     name: ({ name }) => `files that task ${name} has written into its container`,

@@ -36,7 +36,7 @@ export const selectMoreValuable = (a: AnonymousContent, b: AnonymousContent = a)
 export const isAnonymousStore = ({ content = 'store' }: Classified): boolean =>
   content === 'store' || content === 'store_with_code';
 
-/** Whether the volume gets a record, so that it is backed up, can be moved, and is never deleted automatically. */
+/** Whether the volume gets a record, so that it is backed up, can be moved, and is never deleted by its node. */
 export const mayBeData = (volume: Classified): boolean => volume.content === 'files' || isAnonymousStore(volume);
 
 export const getAnonymousOnLoss = (volume: Classified): OnLoss => (isAnonymousStore(volume) ? 'inherit' : 'empty');

@@ -12,9 +12,16 @@ import type { ExitCode } from '../../exit-codes.js';
 import { collectValues } from '../../flags/define.js';
 import { renderList } from '../../render/list.js';
 import { joinLines, toRawOutput } from '../../render/escape.js';
-import { buildVolumeColumns, toVolumeRows, type VolumeListInput, type NodeVolumes } from '../../render/volume-list.js';
+import {
+  buildVolumeColumns,
+  toVolumeRows,
+  type VolumeListInput,
+  type NodeVolumes,
+  type VolumeRow,
+} from '../../render/volume-list.js';
 import { isAnonymousName } from '../../../model/volume/anonymous.js';
 import type { AnonymousVolume } from '../../../proto/gen/swarm/v1/AnonymousVolume.js';
+import type { Volume } from '../../../proto/types.js';
 import { formatDoubt } from '../../../model/volume/doubts.js';
 import { listBackupProblemLines } from '../../render/volume-records.js';
 import { findNode } from '../node/self.js';
@@ -70,8 +77,23 @@ async function printVolumes(app: App, { node: refs = [], all, format = '' }: Opt
   const dataWarnings = (
     await fetchVolumeDoubts(app, selectedNodeIds.size > 0 ? shownVolumes : clusterState.records, clusterState.records)
   ).map(formatDoubt);
-  app.io.err(joinLines([...dataWarnings, ...listBackupProblemLines(shownVolumes, app.io.clock.now())]));
+  const notes = app.io.isOnTerminal ? describeLeftVolumes(rows) : [];
+  app.io.err(joinLines([...dataWarnings, ...listBackupProblemLines(shownVolumes, app.io.clock.now()), ...notes]));
   return code;
+}
+
+/** Returns a note on the anonymous volumes that no service uses, and that do not expire. */
+function describeLeftVolumes(rows: readonly VolumeRow[]): string[] {
+  const isLeft = ({ in_use, anonymous }: Volume): boolean =>
+    !in_use && anonymous !== null && anonymous.unused_since === undefined;
+  const refs = rows
+    .filter(({ copy, absence }) => copy?.state === 'true' && absence === '' && isLeft(copy.volume))
+    .map(({ node, Name }) => `${node}:${Name}`);
+  if (refs.length === 0) return [];
+  return [
+    `Anonymous volumes with "no service now" may have data, and ${refs.length} of them will not expire. ` +
+      `Remove those that you do not need, as with "swarm volume rm --force ${refs[0]}"`,
+  ];
 }
 
 async function readClusterState(app: App): Promise<Omit<VolumeListInput, 'volumesByNode' | 'anonymous'>> {

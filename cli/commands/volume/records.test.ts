@@ -51,6 +51,20 @@ test('volume ls: shows size, state, users and the last backup, and the copies of
   assert.equal(code, 0);
 });
 
+test('volume ls: names the command that removes a left anonymous volume, unless that expires', async () => {
+  const anonymous = { service: 'db', slot: 1, target: '/app', content: 'files' } as const;
+  const readNotes = async (more: VolumeInput): Promise<string> => {
+    record(more);
+    return (await swarm('volume ls', { isOnTerminal: true })).err;
+  };
+  assert.match(await readNotes({ anonymous, in_use: false }), /"swarm volume rm --force host-1:data"/);
+  assert.doesNotMatch(await readNotes({ anonymous }), /volume rm/);
+  assert.doesNotMatch(
+    await readNotes({ anonymous: { ...anonymous, unused_since: formatRfc3339(NOW) }, in_use: false }),
+    /volume rm/,
+  );
+});
+
 test('volume ls: a format without the size measures nothing, and --node applies to records too', async () => {
   record(on('n2', 'stale'));
   assert.equal((await swarm('volume ls --node n1 --format {{.Name}}={{.State}}')).out, 'data=true\nother=\n');

@@ -65,12 +65,18 @@ const recordReportedVolumes: TaskStep = (plan, service, task) => {
   else if (displaced) keepAsSplitCopy(plan, displaced);
 };
 
-function keepVolumes(plan: ReconcilePlan, { spec }: Service, task: Task, volumes: readonly AnonymousMount[]): void {
+function keepVolumes(
+  plan: ReconcilePlan,
+  { spec, docker_semantics }: Service,
+  task: Task,
+  volumes: readonly AnonymousMount[],
+): void {
   const { slot, node_id } = task;
   const mounts = volumes.map(({ name, target, content }) => {
     const stored = plan.view.volumes.get(name);
     const found = content && knowsContents(plan.view) && { content, image: task.spec.container_spec.image };
-    const owner = { service: spec.name, slot, target, ...found };
+    const mayExpire = docker_semantics && (!stored || stored.anonymous?.docker_semantics);
+    const owner = { service: spec.name, slot, target, ...found, ...(mayExpire && { docker_semantics }) };
     const data = { id: name, name, node_id, generation: 1, has_data: true, survey: 'due' } as const;
     const record = makeVolume({ ...(stored ?? data), services: slot === 0 ? [] : [spec.name] });
     plan.changes.push({ action: stored ? 'update' : 'create', kind: 'volume', object: withOwner(record, owner) });

@@ -47,8 +47,8 @@ export interface SurveyCalls {
     result: Pick<VolumeFinding, 'mark' | 'notice'>;
   };
   /**
-   * Removes a volume, and the containers of exited tasks that mount it. Throws IN_USE. A missing volume is not an
-   * error.
+   * Removes a volume, and the containers of exited tasks that mount it. Throws IN_USE, with `keepsContainers` also for
+   * those. A missing volume is not an error.
    */
-  'volume-remove': { request: { name: string }; result: object };
+  'volume-remove': { request: { name: string; keepsContainers?: boolean }; result: object };
 }

@@ -177,9 +177,9 @@ const volumeCalls = ({ clock }: Surroundings, observer: DiskObserver) =>
       if (!marked) throw swarmError('NOT_FOUND', { kind: 'volume', ref: name });
       return marked;
     },
-    'volume-remove': ({ name }, host) => {
+    'volume-remove': ({ name, keepsContainers = false }, host) => {
       const { disk, engine } = host;
-      if (engine.usersOf(name).some(({ state }) => state !== 'exited')) throw inUse(name);
+      if (engine.usersOf(name).some(({ state }) => keepsContainers || state !== 'exited')) throw inUse(name);
       for (const { id } of engine.usersOf(name)) engine.destroy(id);
       const copy = disk.volumes.get(name);
       disk.remove(name);

@@ -10,9 +10,13 @@ export interface AnonymousOwnerInput {
   'content'?: (_swarm_v1_AnonymousMount_ContentInput);
   'image'?: (string);
   'is_left'?: (boolean);
+  'docker_semantics'?: (boolean);
+  'unused_since'?: (string);
   '_content'?: "content";
   '_image'?: "image";
   '_is_left'?: "is_left";
+  '_docker_semantics'?: "docker_semantics";
+  '_unused_since'?: "unused_since";
 }
 
 export interface AnonymousOwner {
@@ -22,4 +26,6 @@ export interface AnonymousOwner {
   'content'?: (_swarm_v1_AnonymousMount_Content);
   'image'?: (string);
   'is_left'?: (boolean);
+  'docker_semantics'?: (boolean);
+  'unused_since'?: (string);
 }
