@@ -137,5 +137,6 @@ test('a slot keeps what its tasks write to anonymous volumes', async (t) => {
   await chapter('a database beside code makes a new image ask, and is back after a rollback', () =>
     blog.assertDatabaseBesideCodeAsks(),
   );
+  await chapter("releases by Docker's client leave only the last few volumes", () => blog.assertLeftUploadsExpire());
   await chapter('Redis keeps its snapshot through an update', () => assertRedisKeepsSnapshot(cluster));
 });

@@ -1,6 +1,7 @@
 /** An image that has its code in a VOLUME, as those of WordPress and Matomo do. */
 import assert from 'node:assert/strict';
 import { must } from '../../../lib/assert.js';
+import { limits } from '../../../lib/limits.js';
 import { folder, layerOf, text } from '../../images/layer.js';
 import { loadImage } from '../../images/load.js';
 import { base } from '../../images/programs.js';
@@ -103,6 +104,36 @@ export class BlogRig {
     assert.equal(await this.#read(), '1\nx\n');
     await this.#cluster.swarm('stack', 'rollback', 'blog');
     assert.match(await this.#run('cat index.php blog.db'), /^rebuilt again\nSQLite/);
+  }
+
+  /** Docker's client is never asked about uploads, so each of its releases leaves a volume. */
+  async assertLeftUploadsExpire(): Promise<void> {
+    const cluster = this.#cluster;
+    const run = (script: string): Promise<string> => cluster.lab.must('h1', ['sh', '-c', script]);
+    const docker = 'docker -H unix:///run/swarm/docker.sock service';
+    const command = `sh -c 'mkdir ${WWW}/uploads; cp ${WWW}/index.php ${WWW}/uploads/release.txt; exec sleep 1000000'`;
+    const releases = Array.from({ length: limits.anonymous_kept_per_slot_max + 2 }, (_, index) => `v${index + 1}`);
+    for (const [index, release] of releases.entries()) {
+      await this.#build(release, `${release}\n`);
+      await run(
+        index === 0
+          ? `${docker} create --detach --no-resolve-image --name gallery --constraint node.hostname==h1 --stop-signal SIGKILL blog:${release} ${command}`
+          : `${docker} update --detach --no-resolve-image --image blog:${release} gallery`,
+      );
+      await cluster.until(`the slot keeps the upload of ${release}`, () =>
+        cluster
+          .running('gallery')
+          .some((task) => task.spec.container_spec.image === `blog:${release}` && task.anonymous_volumes.length > 0),
+      );
+    }
+    const listUploads = async (): Promise<string[]> => {
+      const folders = "$(docker volume ls --format '{{.Mountpoint}}')";
+      const text = await run(`for folder in ${folders}; do cat $folder/uploads/release.txt || true; done`);
+      return text.trim().split('\n').sort();
+    };
+    await until('the engine has one volume less', async () => (await listUploads()).length < releases.length);
+    const uploads = await listUploads();
+    assert.deepEqual([uploads.length, ...uploads.slice(-2)], [releases.length - 1, ...releases.slice(-2)]);
   }
 }
 
