@@ -20,7 +20,7 @@ export const DIFFERENCES: readonly Difference[] = [
     ],
   },
   {
-    row: 'a task with a local volume, when its node is down',
+    row: 'a single replica with a named volume or a database, when its node is down',
     facts: [
       differs('postgres: tasks shown to Traefik', '1', '0', ['lost host']),
       differs('postgres: version', '17', '', ['lost host']),
