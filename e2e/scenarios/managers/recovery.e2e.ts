@@ -43,6 +43,9 @@ test('recovery: force-new-cluster after the loss of two of three managers; backu
       return ['h3', 'h4'].every((host) => stdout.includes(`${host}: ok,`));
     });
   };
+  // On a busy machine, h3 may still be setting up the new network when the task on h4 runs.
+  const request = ['curl', '--silent', '--fail', '--max-time', '4', `http://${cluster.address('h3')}:8080/`];
+  await until('h3 reaches the site', async () => (await cluster.lab.exec('h3', request)).code === 0);
   await assertReached();
   const chapter = chapters(t);
 
