@@ -135,6 +135,7 @@ export type SetManifest = Override<
   { services: Service[]; networks: Network[]; secrets: Secret[]; configs: Config[]; volumes: SetVolume[] }
 >;
 export type { BackupSet } from './gen/swarm/v1/BackupSet.js';
+export type { SetPin } from './gen/swarm/v1/SetPin.js';
 export type { StackBackupPolicy } from './gen/swarm/v1/StackBackupPolicy.js';
 export type { IssuedCertificate } from './gen/swarm/v1/IssuedCertificate.js';
 export type { Route } from './gen/swarm/v1/Route.js';

@@ -5,6 +5,9 @@
 export const backupSetLimits = {
   /** The interval of default backups, and so what a lost host costs. It divides an hour. */
   default_backup_minutes: 15,
+  /** A mistake is often noticed late. For this long, default backups keep each set, and then one of each hour. */
+  undo_each_set_ms: 3 * 3600_000,
+  undo_hourly_ms: 24 * 3600_000,
   /** A repository that gets no more default backups stays for as long as their daily ones would have. */
   retired_repository_ms: 7 * 24 * 3600_000,
   /** How long default backups wait for a holder that is away, before they begin anew elsewhere. It may only reboot. */
@@ -68,9 +71,11 @@ export const backupSetLimits = {
   set_attempts_max: 3,
   /** How often a set at least tries to store a database's WAL. On a starved host, one attempt outlasts the timeout. */
   set_wal_attempts_min: 3,
-  /** A set from before an app upgrade outlives `keep` for this long, since damage may show only after some days. */
-  upgrade_set_kept_ms: 14 * 24 * 3600_000,
-  /** The most such sets of one stack. With daily automatic updates, each would otherwise keep a day's changes. */
+  /** A requested set, and one from before an app upgrade, stay this long, since damage may show only after some days. */
+  set_pinned_ms: 14 * 24 * 3600_000,
+  /** The most sets of one stack that are pinned for the same cause. A script may request a set every minute. */
+  set_pins_max: 100,
+  /** The most sets of one stack that can undo an upgrade. They outlive even a written `keep`. */
   upgrade_sets_max: 5,
   /**
    * A first backup, or the first after a restore, begins this long after its cause and not with its schedule. A user may

@@ -9,7 +9,7 @@ import { isSetReachable, type HeldRepositoryView } from '../volume/held.js';
 type UpgradeSetRecord = Pick<StackBackup, 'upgrade_sets'>;
 
 export const listRetainedUpgradeSets = (record: UpgradeSetRecord | undefined, now: Millis): AppUpgradeSet[] =>
-  (record?.upgrade_sets ?? []).filter(({ time }) => now < parseTime(time) + limits.upgrade_set_kept_ms);
+  (record?.upgrade_sets ?? []).filter(({ time }) => now < parseTime(time) + limits.set_pinned_ms);
 
 /**
  * Returns the list with a new set. The sets that undo the upgrades of `services` go last, so that a series of failed

@@ -7,3 +7,5 @@
 export const DOCKER_SEMANTICS_LEVEL = 25;
 /** From this level on, the records of anonymous volumes have their content, and only stores hold their tasks. */
 export const ANONYMOUS_CONTENT_LEVEL = 25;
+/** From this level on, the record of a stack's backups pins sets. */
+export const PINNED_SETS_LEVEL = 25;

@@ -112,7 +112,7 @@ function buildDefaultPolicy({ labels }: ServiceSpec, excluded: string[]): StackB
     new TextEncoder().encode(labels[STACK_LABEL]).reduce((hash, byte) => (hash * 31 + byte) % 65_521, 0) % step;
   return {
     ...{ target: BUILT_IN_TARGET, method: 'freeze', schedule: `${first}-59/${step} * * * *`, excluded },
-    keep: { last: 2, hourly: 0, daily: 7, weekly: 0, monthly: 0, yearly: 0 },
+    keep: { last: 12, hourly: 24, daily: 7, weekly: 0, monthly: 0, yearly: 0 },
     ...{ max_pause: 0, max_freeze: 0, timeout: 0, test_schedule: '' },
   };
 }

@@ -452,6 +452,7 @@ import type { SetImageInput as _swarm_v1_SetImageInput, SetImage as _swarm_v1_Se
 import type { SetMaintenanceRequestInput as _swarm_v1_SetMaintenanceRequestInput, SetMaintenanceRequest as _swarm_v1_SetMaintenanceRequest } from './swarm/v1/SetMaintenanceRequest.js';
 import type { SetMaintenanceResponseInput as _swarm_v1_SetMaintenanceResponseInput, SetMaintenanceResponse as _swarm_v1_SetMaintenanceResponse } from './swarm/v1/SetMaintenanceResponse.js';
 import type { SetManifestInput as _swarm_v1_SetManifestInput, SetManifest as _swarm_v1_SetManifest } from './swarm/v1/SetManifest.js';
+import type { SetPinInput as _swarm_v1_SetPinInput, SetPin as _swarm_v1_SetPin } from './swarm/v1/SetPin.js';
 import type { SetSilenceRequestInput as _swarm_v1_SetSilenceRequestInput, SetSilenceRequest as _swarm_v1_SetSilenceRequest } from './swarm/v1/SetSilenceRequest.js';
 import type { SetStackVariablesRequestInput as _swarm_v1_SetStackVariablesRequestInput, SetStackVariablesRequest as _swarm_v1_SetStackVariablesRequest } from './swarm/v1/SetStackVariablesRequest.js';
 import type { SetStoppedRequestInput as _swarm_v1_SetStoppedRequestInput, SetStoppedRequest as _swarm_v1_SetStoppedRequest } from './swarm/v1/SetStoppedRequest.js';
@@ -1028,6 +1029,7 @@ export interface ProtoGrpcType {
       SetMaintenanceRequest: MessageTypeDefinition<_swarm_v1_SetMaintenanceRequestInput, _swarm_v1_SetMaintenanceRequest>
       SetMaintenanceResponse: MessageTypeDefinition<_swarm_v1_SetMaintenanceResponseInput, _swarm_v1_SetMaintenanceResponse>
       SetManifest: MessageTypeDefinition<_swarm_v1_SetManifestInput, _swarm_v1_SetManifest>
+      SetPin: MessageTypeDefinition<_swarm_v1_SetPinInput, _swarm_v1_SetPin>
       SetSilenceRequest: MessageTypeDefinition<_swarm_v1_SetSilenceRequestInput, _swarm_v1_SetSilenceRequest>
       SetStackVariablesRequest: MessageTypeDefinition<_swarm_v1_SetStackVariablesRequestInput, _swarm_v1_SetStackVariablesRequest>
       SetStoppedRequest: MessageTypeDefinition<_swarm_v1_SetStoppedRequestInput, _swarm_v1_SetStoppedRequest>

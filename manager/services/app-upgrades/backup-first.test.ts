@@ -241,7 +241,7 @@ test('backup first: the set outlives keep for 14 days', async () => {
   };
   assert.deepEqual([await isListedAfterBackups(), world.backups[0]], [true, '1:rows']);
   await world.stopLeader();
-  await world.cluster.clock.advance(limits.upgrade_set_kept_ms);
+  await world.cluster.clock.advance(limits.set_pinned_ms);
   world.startLeader();
   await world.pass();
   assert.equal(await isListedAfterBackups(), false);

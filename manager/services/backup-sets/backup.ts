@@ -16,13 +16,13 @@ import { formatCount } from '../../../lib/format.js';
 import { formatDockerBytes } from '../../../lib/human.js';
 import { limits } from '../../../lib/limits.js';
 import { runWithTimeout } from '../../../lib/timeout.js';
-import { listRetainedUpgradeSets } from '../../../model/app-upgrade/sets.js';
 import { isRevisionHeldAtGate, isServiceHeldAtGate } from '../../../model/app-upgrade/state.js';
 import { isRevisionInProgress } from '../../../model/revision/stack-history.js';
 import { isUpdatePaused } from '../../../model/service/update-state.js';
 import { getBackupSetRetention } from '../../../model/stack/backup.js';
 import { listUncoveredData } from '../../../model/stack/folder-coverage.js';
 import { lacksVolumes, formatMissingVolumes, isPartialSet } from '../../../model/stack/partial-set.js';
+import { listPins } from '../../../model/stack/pinned-sets.js';
 import { isDefaultBackup } from '../../../model/volume/activity.js';
 import { volumeAllows } from '../../../model/volume/arbiter.js';
 import { isBuiltIn } from '../../../model/volume/built-in.js';
@@ -81,7 +81,7 @@ import { recordFirstWrites } from './folders.js';
 import { BackupImageProgress } from './image-progress.js';
 import { isVolumeInDoubt } from './missing.js';
 import { collectVolumeResults } from './results.js';
-import { listSparedSets } from './retention.js';
+import { listSparedSets, pinResult } from './retention.js';
 import { checkReusedSet } from './reuse-check.js';
 import { sealManifest } from './seal.js';
 import { chooseSetServices } from './service-versions.js';
@@ -221,12 +221,14 @@ async function startVolumeBackups(execution: StackOperationRun): Promise<BackupS
         ...volume,
         history: volume.history.filter((past) => past.id !== id),
       });
+      // A pinned set is not listed while its holder is down.
+      const pinned = listPins(execution.record, execution.context.now).map((pin) => pin.set);
       return {
         operation: {
           phase: 'copying',
           set: { ...set, missing_volumes: missing, uncovered: listUncoveredData(view, stack) },
           volumes,
-          kept_sets: [...new Set(keptSets.flatMap((kept) => [kept.id, ...kept.base_sets]))],
+          kept_sets: [...new Set([...keptSets.flatMap((kept) => [kept.id, ...kept.base_sets]), ...pinned])],
         },
         changes: setVolumes.map((volume) =>
           buildVolumeUpdate(withOperation(execution.context, withoutEarlierAttempt(volume), request, input)),
@@ -264,7 +266,7 @@ async function keepPreviousSet(
       ? { status: { ...status, failure: '', given_up: '' }, partial_set: { ...partial_set, time: moment } }
       : { status: withUnchangedData(status, parseTime(moment)) };
   await execution.advance(() => ({
-    record: renew(execution.record),
+    record: { ...renew(execution.record), pins: pinResult(execution.context, execution.record, previous_set) },
     operation: { set: { ...execution.operation.set, id: previous_set } },
   }));
   return `nothing has changed since the backup set ${previous_set} in ${execution.operation.set.target}`;
@@ -361,11 +363,8 @@ async function storeSet(
         });
         // This write fails if another manager has become the leader, so a former leader never confirms a snapshot.
         await execution.advance(() => ({ record: { status: withRepository(execution.record.status, repository) } }));
-        const upgradeSets = listRetainedUpgradeSets(execution.record, clock.now()).map(({ id }) => id);
-        const spared = [
-          ...listSparedSets([...storedSets, { ...set, snapshot }]),
-          ...storedSets.filter(({ id }) => upgradeSets.includes(id)),
-        ].map((each) => each.snapshot);
+        const sets = [...storedSets, { ...set, snapshot }];
+        const spared = listSparedSets(sets, execution.record, clock.now()).map((each) => each.snapshot);
         return callNode(
           nodeId,
           'backup-confirm',
@@ -387,7 +386,11 @@ async function storeSet(
     return { ...withGoodBackup(status, summary, moment, content_id), holder_ids };
   };
   await execution.advance(() => ({
-    record: { status: withResult(execution.record.status), partial_set: lacksVolumes(set) ? set : null },
+    record: {
+      status: withResult(execution.record.status),
+      partial_set: lacksVolumes(set) ? set : null,
+      pins: pinResult(execution.context, execution.record, set.id),
+    },
     operation: {
       set,
       progress: null,

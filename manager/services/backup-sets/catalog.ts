@@ -16,6 +16,7 @@ import {
   formatBackupSetRepositoryId,
   parseBackupSetRepositoryId,
 } from '../../../model/stack/backup.js';
+import { listPins } from '../../../model/stack/pinned-sets.js';
 import { isBuiltIn } from '../../../model/volume/built-in.js';
 import type { ResticRepository, BackupSetTags } from '../../../model/volume/calls/backup.js';
 import { isSetReachable } from '../../../model/volume/held.js';
@@ -139,6 +140,7 @@ export async function listBackupSetsInRepository(
       uncovered: parseUncoveredTag(tags['uncovered']),
       base_sets: (tags['bases'] ?? '').split('+').filter(Boolean),
       is_unreachable: false,
+      pin: null,
       volume_repositories: tags['held']?.split('+') ?? [],
       set_repositories: tags['homes']?.split('+') ?? [],
     };
@@ -151,7 +153,7 @@ export async function listBackupSets(
   caller: RepositoryCaller,
   request: ListBackupSetsRequest,
 ): Promise<ListBackupSetsResponse> {
-  const { callNode, nodeId, signal } = caller;
+  const { callNode, clock, nodeId, signal } = caller;
   const isRequested = (stack: string | undefined): boolean =>
     stack !== undefined && [stack, ''].includes(request.stack);
   const repositories: ResticRepository[] = [];
@@ -170,9 +172,10 @@ export async function listBackupSets(
   );
   // Remove duplicates: a new leader may have stored a set a second time.
   const sets = new Map(
-    setsByRepository
-      .flat()
-      .map((set) => [`${set.cluster_id} ${set.id}`, { ...set, is_unreachable: !isSetReachable(view, set) }]),
+    setsByRepository.flat().map((set) => {
+      const pin = listPins(view.stackBackups.get(set.stack), clock.now()).findLast((each) => each.set === set.id);
+      return [`${set.cluster_id} ${set.id}`, { ...set, is_unreachable: !isSetReachable(view, set), pin: pin ?? null }];
+    }),
   );
   return { sets: [...sets.values()].sort((a, b) => parseTime(a.time) - parseTime(b.time)), warnings };
 }

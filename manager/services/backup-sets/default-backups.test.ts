@@ -43,7 +43,6 @@ test('changed data is stored each quarter of an hour, and unchanged data only co
   await world.pass(HOUR);
   assert.deepEqual([countCalls(world, 'backup-store'), countCalls(world, 'freeze-copy')], [stores, freezes]);
   assert.ok(world.cluster.clock.now() - findLatestBackupAge(world.cluster.volume('shop_a'))!.savedUntil <= 15 * MINUTE);
-  assertEvery(world.nodes.requests('backup-confirm'), ({ keep }) => keep.last === 2 && keep.daily === 7);
 });
 
 test("a user's first set waits for no check of its repositories, which the next turn makes", async () => {

@@ -124,10 +124,10 @@ test('partial sets keep the last complete set, and the last one with each volume
     makeBackupSet({ id: `${index}`, missing_volumes: (missing.match(/\w/g) ?? []).map((id) => ({ id })) }),
   );
   assert.deepEqual(
-    listSparedSets(sets)
+    listSparedSets(sets, undefined, 0)
       .map(({ id }) => id)
       .sort(),
     ['1', '2', '3'],
   );
-  assert.deepEqual(listSparedSets(sets.slice(-2)), []);
+  assert.deepEqual(listSparedSets(sets.slice(-2), undefined, 0), []);
 });

@@ -7,12 +7,15 @@
 import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { formatRehearsalStackName, findStackBackupPolicy } from '../../../model/stack/backup.js';
+import { getPinExpiry, listPins } from '../../../model/stack/pinned-sets.js';
 import { getStackActivity, isDefaultBackup } from '../../../model/volume/activity.js';
 import { stackAllows } from '../../../model/volume/arbiter.js';
 import { isBuiltIn } from '../../../model/volume/built-in.js';
 import { isTrueCopyLost } from '../../../model/volume/fallbacks.js';
 import { getBackupMethod } from '../../../model/volume/methods/table.js';
 import type { MissingVolume } from '../../../proto/gen/swarm/v1/MissingVolume.js';
+import { isSameMessage } from '../../../proto/objects.js';
+import { makeStackBackup } from '../../../proto/stack-backup-objects.js';
 import type { StackBackup, StackBackupPolicy, StackOperation } from '../../../proto/types.js';
 import { getClusterId } from '../../data/backups/repository.js';
 import {
@@ -41,6 +44,7 @@ import {
   withBackupStatus,
   writeStackRecord,
 } from './record.js';
+import { canPin, pinLastSet } from './retention.js';
 
 export interface BackupScheduleDecision {
   changes?: StoreChange[];
@@ -49,8 +53,7 @@ export interface BackupScheduleDecision {
 }
 
 /**
- * Once a stack has no backup policy any more, its record is deleted, but only after the result of its last operation
- * has been kept for a while. `stackAllows` says whether the stack's current operation, if any, lets the new one begin.
+ * Once a stack has no backup policy any more, its record expires. `stackAllows` says whether the stack's current operation, if any, lets the new one begin.
  */
 export function decideSchedules(context: ReconcileContext, stack: string): BackupScheduleDecision {
   const { view, now } = context;
@@ -65,13 +68,12 @@ export function decideSchedules(context: ReconcileContext, stack: string): Backu
     };
   if (!stackAllows(record, 'scheduled backup')) return {};
   if (!policy) {
+    const pins = services.length === 0 ? pinLastSet(context, record) : undefined;
+    if (pins) return { changes: [writeStackRecord(view, { ...record, pins })] };
     // Without a turn, no default backup is overdue.
     if (effective && record.status.last_turn !== '')
       return { changes: [writeStackRecord(view, withBackupStatus(record, { last_turn: '' }))] };
-    const expiresAt = parseTime(record.history.at(-1)?.ended_at ?? '') + limits.set_result_kept_ms;
-    return expiresAt > now
-      ? { wait: computeWaitDuration(expiresAt, now) }
-      : { changes: [{ action: 'remove', kind: 'stack_backup', object: record }] };
+    return decideExpiry(context, record);
   }
   if (isBuiltIn(policy)) return decideDefaultBackup(context, record, policy);
   // The data of a stopped stack does not change, so its backup stays due until the stack is started.
@@ -79,6 +81,20 @@ export function decideSchedules(context: ReconcileContext, stack: string): Backu
   const test = backup.changes ? backup : decideTest(context, record, policy);
   const wait = Math.min(backup.wait ?? Infinity, test.wait ?? Infinity);
   return { ...test, wait: wait === Infinity ? undefined : wait };
+}
+
+/** The result of the last operation stays for a while. The pins then stay alone, for a later stack of this name. */
+function decideExpiry({ view, now }: ReconcileContext, record: StackBackup): BackupScheduleDecision {
+  const resultExpiry = parseTime(record.history.at(-1)?.ended_at ?? '') + limits.set_result_kept_ms;
+  if (resultExpiry > now) return { wait: computeWaitDuration(resultExpiry, now) };
+  const pins = listPins(record, now);
+  const last = pins.at(-1);
+  if (!last || !canPin(view)) return { changes: [{ action: 'remove', kind: 'stack_backup', object: record }] };
+  const { id, version, created_at, updated_at } = record;
+  const object = makeStackBackup({ id, version, created_at, updated_at, pins });
+  return isSameMessage(object, record)
+    ? { wait: computeWaitDuration(getPinExpiry(last), now) }
+    : { changes: [writeStackRecord(view, object)] };
 }
 
 /** A stopped stack is backed up too, for the writes before its stop. Its unchanged data costs next to nothing. */

@@ -1,6 +1,7 @@
 /** The backups in all targets. A user's target keeps every backup, and a held repository only those that it must. */
 import { formatRfc3339, type Clock, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
+import { listExpiredBackups } from '../../../manager/data/backups/testing/keep.js';
 import type { ResticRepository, StoredBackup } from '../../../model/volume/calls/backup.js';
 import type { NodeCallRequest } from '../../../model/volume/calls/calls.js';
 import { measureLogs, type Content } from './disk.js';
@@ -61,17 +62,17 @@ export class Vault {
     });
     return snapshot;
   }
-  confirm({ snapshot, suspect = false, keep, keptSets, spared = [] }: NodeCallRequest<'backup-confirm'>): StoredBackup {
-    const { backup, heldId } = Object.assign(this.get(snapshot), { counts: true });
-    if (suspect) backup.suspect = true;
+  confirm(request: NodeCallRequest<'backup-confirm'>): StoredBackup {
+    const { backup, heldId } = Object.assign(this.get(request.snapshot), { counts: true });
+    if (request.suspect) backup.suspect = true;
     if (heldId === '') this.counts[backup.kind]++;
     else {
-      // No simulation lasts for a day.
       const alike = this.#listHeld(heldId).filter((one) => one.counts && one.backup.suspect === backup.suspect);
-      const expired = alike.slice(0, -keep.last).map((one) => one.backup);
-      const isInKeptSet = ({ kind, set }: StoredBackup): boolean =>
-        kind !== 'set' && set !== undefined && (keptSets?.stack !== set.stack || keptSets.ids.includes(set.id));
-      this.forget(heldId, (old) => expired.includes(old) && !spared.includes(old.snapshot) && !isInKeptSet(old));
+      const expired = listExpiredBackups(
+        alike.map((one) => one.backup),
+        request,
+      );
+      this.forget(heldId, (old) => expired.includes(old));
     }
     return backup;
   }

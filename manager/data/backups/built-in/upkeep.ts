@@ -1,8 +1,8 @@
 /** Decides how long a held repository stays, and which one gives way when a holder lacks room. Pure. */
 import { parseTime, type Millis } from '../../../../lib/clock.js';
 import { limits } from '../../../../lib/limits.js';
-import { listRetainedUpgradeSets } from '../../../../model/app-upgrade/sets.js';
 import { findStackBackupPolicy, parseBackupSetRepositoryId } from '../../../../model/stack/backup.js';
+import { getPinExpiry, listPins } from '../../../../model/stack/pinned-sets.js';
 import { isBeingBackedUp, isBeingRestored } from '../../../../model/volume/activity.js';
 import { resolveOnLossPolicy } from '../../../../model/volume/binding.js';
 import { isBuiltIn } from '../../../../model/volume/built-in.js';
@@ -56,9 +56,9 @@ const isNeeded = (view: StoreView, record: HeldRepository): boolean =>
 function computeExpiry(view: StoreView, record: HeldRepository, now: Millis): Millis {
   if (record.retired_at === '' || isNeeded(view, record)) return Infinity;
   if (!record.is_created) return now;
-  const stackRecord = view.stackBackups.get(record.stack);
-  const hasUpgradeSets = stackRecord !== undefined && listRetainedUpgradeSets(stackRecord, now).length > 0;
-  return parseTime(record.retired_at) + (hasUpgradeSets ? limits.upgrade_set_kept_ms : limits.retired_repository_ms);
+  const retiredAt = parseTime(record.retired_at);
+  const pins = listPins(view.stackBackups.get(record.stack), now).filter(({ since }) => parseTime(since) <= retiredAt);
+  return Math.max(retiredAt + limits.retired_repository_ms, ...pins.map(getPinExpiry));
 }
 
 /** Returns the writes that are due for the repositories of one subject. */

@@ -4,6 +4,7 @@ import type { ResticRepository, StoredBackup } from '../../../../model/volume/ca
 import type { NodeCallName, NodeCallRequest, NodeCallResult } from '../../../../model/volume/calls/calls.js';
 import type { CallNode } from '../../../access/tunnels/node-calls.js';
 import { FakeFreezer } from './fake-freezer.js';
+import { listExpiredBackups } from './keep.js';
 
 type Snapshot = StoredBackup & { data: string; counts: boolean; archive?: Buffer };
 type Handlers = { [Name in NodeCallName]?: (request: NodeCallRequest<Name>, node: string) => NodeCallResult<Name> };
@@ -164,17 +165,14 @@ export class FakeNodes {
       });
       return { snapshot, bytes: data.length, addedBytes: this.addedBytes, warnings: [] };
     },
-    'backup-confirm': ({ repository, snapshot, keep, suspect, keptSets, spared = [] }) => {
+    'backup-confirm': (request) => {
+      const { repository, snapshot, suspect } = request;
       const snapshots = this.#open(repository);
       const backup = snapshots.find((each) => each.snapshot === snapshot)!;
       backup.counts = true;
       if (suspect) backup.suspect = true;
-      // Of all retentions, it knows only one that has nothing but `last`.
       const alike = snapshots.filter((each) => each.counts && each.suspect === backup.suspect);
-      if (Object.values(keep).filter((count) => count > 0).length === 1)
-        for (const old of alike.slice(0, -keep.last))
-          if (!spared.includes(old.snapshot) && !keptSets?.ids.includes(old.set?.id ?? ''))
-            snapshots.splice(snapshots.indexOf(old), 1);
+      for (const old of listExpiredBackups(alike, request)) snapshots.splice(snapshots.indexOf(old), 1);
       return { backup, warnings: [] };
     },
     'backup-list': ({ repository, withSuspect }) => ({

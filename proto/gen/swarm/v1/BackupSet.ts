@@ -1,6 +1,7 @@
 // Original file: proto/stack-backup.proto
 
 import type { MissingVolumeInput as _swarm_v1_MissingVolumeInput, MissingVolume as _swarm_v1_MissingVolume } from '../../swarm/v1/MissingVolume.js';
+import type { SetPinInput as _swarm_v1_SetPinInput, SetPin as _swarm_v1_SetPin } from '../../swarm/v1/SetPin.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface BackupSetInput {
@@ -22,6 +23,7 @@ export interface BackupSetInput {
   'is_unreachable'?: (boolean);
   'volume_repositories'?: (string)[];
   'set_repositories'?: (string)[];
+  'pin'?: (_swarm_v1_SetPinInput | null);
 }
 
 export interface BackupSet {
@@ -43,4 +45,5 @@ export interface BackupSet {
   'is_unreachable': (boolean);
   'volume_repositories': (string)[];
   'set_repositories': (string)[];
+  'pin': (_swarm_v1_SetPin | null);
 }

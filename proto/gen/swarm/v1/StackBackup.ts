@@ -5,6 +5,7 @@ import type { BackupStatusInput as _swarm_v1_BackupStatusInput, BackupStatus as 
 import type { StackOperationInput as _swarm_v1_StackOperationInput, StackOperation as _swarm_v1_StackOperation } from '../../swarm/v1/StackOperation.js';
 import type { BackupSetInput as _swarm_v1_BackupSetInput, BackupSet as _swarm_v1_BackupSet } from '../../swarm/v1/BackupSet.js';
 import type { AppUpgradeSetInput as _swarm_v1_AppUpgradeSetInput, AppUpgradeSet as _swarm_v1_AppUpgradeSet } from '../../swarm/v1/AppUpgradeSet.js';
+import type { SetPinInput as _swarm_v1_SetPinInput, SetPin as _swarm_v1_SetPin } from '../../swarm/v1/SetPin.js';
 
 export interface StackBackupInput {
   'id'?: (string);
@@ -19,6 +20,7 @@ export interface StackBackupInput {
   'partial_set'?: (_swarm_v1_BackupSetInput | null);
   'upgrade_sets'?: (_swarm_v1_AppUpgradeSetInput)[];
   'reverted_images'?: ({[key: string]: string});
+  'pins'?: (_swarm_v1_SetPinInput)[];
 }
 
 export interface StackBackup {
@@ -34,4 +36,5 @@ export interface StackBackup {
   'partial_set': (_swarm_v1_BackupSet | null);
   'upgrade_sets': (_swarm_v1_AppUpgradeSet)[];
   'reverted_images': ({[key: string]: string});
+  'pins': (_swarm_v1_SetPin)[];
 }
