@@ -12,6 +12,7 @@ import { checkNames } from './tidy/names.js';
 import { checkOperations } from './tidy/operations.js';
 import { checkPages } from './tidy/pages.js';
 import { checkPrinted } from './tidy/printed.js';
+import { checkPrograms } from './tidy/programs.js';
 import { projectFiles } from './tidy/project.js';
 import { checkPromises } from './tidy/promises.js';
 import { checkShape } from './tidy/shape.js';
@@ -35,6 +36,7 @@ const checks = [
   checkMessages,
   checkAdvice,
   checkOperations,
+  checkPrograms,
   checkUnfinished,
   checkPages,
   checkNamedFiles,

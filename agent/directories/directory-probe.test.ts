@@ -68,6 +68,11 @@ test('directory probe: a database is found in its usual or its chosen folder, an
     await Promise.all([find('PG_VERSION'), find('18/docker/PG_VERSION'), find('ibdata1'), find('data/WiredTiger')]),
     ['PostgreSQL', 'PostgreSQL', 'MySQL', 'MongoDB'],
   );
+  assert.deepEqual(await Promise.all(['aria_log_control', 'node.lock', 'dump.rdb'].map((file) => find(file))), [
+    'MySQL',
+    'Elasticsearch',
+    '',
+  ]);
   assert.deepEqual([await find('v2/PG_VERSION', '/v2'), await find('shop/PG_VERSION')], ['PostgreSQL', '']);
 });
 

@@ -6,6 +6,7 @@ import { usesCustomDriver, type EngineVolume } from '../../engine/archives/volum
 import type { Clock, Millis } from '../../lib/clock.js';
 import { detectDatabaseFile, HEAD_BYTES } from '../../lib/database-files.js';
 import { limits } from '../../lib/limits.js';
+import { PROGRAMS, SERVER_KINDS } from '../../lib/programs.js';
 import { trySystemCall } from '../../lib/system-errors.js';
 import { resolvesWithin } from '../../lib/timeout.js';
 import { resolveDevice } from '../../model/directories/directory.js';
@@ -40,12 +41,13 @@ export const BLIND_PROBE: DirectoryProbe = {
   listUnresponsive: () => Promise.resolve([]),
 };
 
-/** The file that each database has at the top of its data folder. */
-const DATABASE_FILES: Readonly<Record<string, string>> = {
-  PG_VERSION: 'PostgreSQL',
-  ibdata1: 'MySQL',
-  WiredTiger: 'MongoDB',
-};
+/** The server of each marker file. A cache's snapshot does not make its directory a database's. */
+const SERVER_BY_FILE = new Map(
+  SERVER_KINDS.flatMap(({ name, markerFiles = [], mayBeCache }) =>
+    mayBeCache ? [] : markerFiles.map((file) => [file, name] as const),
+  ),
+);
+const EXTENSIONS = new Set(PROGRAMS.flatMap(({ file }) => file?.extensions ?? []));
 
 /**
  * Prints the real path, the file of a database, whether a file has changed, and the first bytes of files that are named
@@ -68,7 +70,7 @@ printf '%s\0' "$found"
   awk -v since="$since" '$1 > since { print "born"; exit }')
 printf '%s\0' "${'$'}{changed:+changed}"
 find -H "$top" -mindepth 1 -maxdepth 2 -iname '*cache*' -prune -o \
-  -type f \( -iname '*.db' -o -iname '*.db3' -o -iname '*.sqlite' -o -iname '*.sqlite3' \) -print0 |
+  -type f \( ${[...EXTENSIONS].map((extension) => `-iname '*.${extension}'`).join(' -o ')} \) -print0 |
   head -z -n 16 | xargs -0 -r -n 1 od -An -v -tx1 -w${HEAD_BYTES} -N${HEAD_BYTES}
 printf '\0'`;
 
@@ -139,7 +141,7 @@ export class FileProbe implements DirectoryProbe {
     const isShared = isOnSharedMount(realPath, parseMountInfo(await readFile('/proc/self/mountinfo', 'utf8')));
     return {
       mayHaveChanged: changed !== '' || isShared,
-      database: DATABASE_FILES[file] ?? (hasDriver ? undefined : ''),
+      database: SERVER_BY_FILE.get(file) ?? (hasDriver ? undefined : ''),
       ...(heads?.split('\n').some(isDatabaseHead) && { hasDatabaseFile: true }),
     };
   }
@@ -148,7 +150,7 @@ export class FileProbe implements DirectoryProbe {
   async #run(folder: string, dataFolder: string, since: Millis | undefined): Promise<string[]> {
     if (this.#stuck.has(folder)) return [];
     const seconds = since === undefined ? '' : (since / 1000).toFixed(3);
-    const child = spawn('sh', ['-c', SCRIPT, 'sh', folder, dataFolder, seconds, ...Object.keys(DATABASE_FILES)], {
+    const child = spawn('sh', ['-c', SCRIPT, 'sh', folder, dataFolder, seconds, ...SERVER_BY_FILE.keys()], {
       stdio: ['ignore', 'pipe', 'ignore'],
       detached: true,
     });

@@ -4,10 +4,11 @@ import { mkdir, open, readdir, readFile, realpath, rename, rm, writeFile, type F
 import { uptime } from 'node:os';
 import { dirname, join, posix } from 'node:path';
 import type { Clock, Millis } from '../../lib/clock.js';
+import { hasSqliteName } from '../../lib/database-files.js';
 import { getErrorMessage, hasCode, swarmError } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
 import { Mutex } from '../../lib/mutex.js';
-import { hasSqliteName } from '../../model/volume/write-gaps.js';
+import { SQLITE } from '../../lib/programs.js';
 import type { Task } from '../../proto/types.js';
 import type { Engine } from '../engine/engine.js';
 import { createFilesystemCheck } from '../host-paths/calls.js';
@@ -26,7 +27,7 @@ import {
 } from './containers.js';
 import { LOG_READERS, readAt, replayLog, type LogReplay } from './log-format.js';
 
-const SQLITE_MAGIC = Buffer.from('SQLite format 3\0');
+const SQLITE_MAGIC = Buffer.from(SQLITE.file.magic);
 
 /** Two writers in a crash loop must not fill the disk. */
 const SET_ASIDE_MAX = 50;

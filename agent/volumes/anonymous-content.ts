@@ -5,7 +5,8 @@
 import { constants, type Stats } from 'node:fs';
 import { lstat, open, readdir } from 'node:fs/promises';
 import type { Millis } from '../../lib/clock.js';
-import { detectDatabaseFile, detectDatabaseFolder, HEAD_BYTES } from '../../lib/database-files.js';
+import { detectDatabaseFile, detectDatabaseFolder, HEAD_BYTES, isSqliteLog } from '../../lib/database-files.js';
+import { GENERATED_FOLDERS } from '../../lib/programs.js';
 import { isDisposablePath } from '../../model/directories/stores.js';
 import type { AnonymousContent } from '../../model/volume/anonymous-content.js';
 import type { TaskAnonymousVolume } from './task-volumes.js';
@@ -13,8 +14,7 @@ import { ignoreVanished, toAbsolutePath, type TreePath } from './tree.js';
 import { isWrittenFile, type ContainerLifetime } from './written.js';
 
 /** Folders of compiled templates, build output, dependencies and sockets, besides those of `isDisposablePath`. */
-const GENERATED_FOLDER =
-  /^\/(var\/)?run\/|\/(templates_c|compiled|framework\/views|__pycache__|\.next|\.nuxt|\.npm|vendor|pids|work\/Catalina)\//;
+const GENERATED_FOLDER = new RegExp(`^/(var/)?run/|/(${GENERATED_FOLDERS.map(RegExp.escape).join('|')})/`);
 const GENERATED_FILE = /(\.(log(\.[\d-]+)?(\.gz)?|pid|lock|tmp|temp|cache|pyc|class)|\/sess_\w+|[/_.-]cache[^/]*)$/;
 const CODE_FILE = /\.(php|phtml|inc|[cm]?js|[jt]sx|ts|map|s?css|html?|twig|tpl|erb|rb|py|jar|war|jsp|so|sh|htaccess)$/;
 const UPLOAD_FOLDER = /[/_.-](uploads?|attachments)\//;
@@ -72,8 +72,6 @@ async function gatherEvidence(
 }
 
 /** SQLite may write only to the log beside a database that the image has brought. */
-const WAL_MAGIC = Buffer.of(0x37, 0x7f, 0x06);
-
 async function isDatabaseFile(path: Buffer, name: string): Promise<boolean> {
   if (detectDatabaseFolder([name])) return true;
   // The task may have replaced the file with a link or a pipe.
@@ -81,7 +79,7 @@ async function isDatabaseFile(path: Buffer, name: string): Promise<boolean> {
   await using file = await open(path, flags).catch(ignoreVanished);
   if (!file) return false;
   const { buffer: head } = await file.read(Buffer.alloc(HEAD_BYTES), 0, HEAD_BYTES, 0);
-  return detectDatabaseFile(head) !== undefined || (name.endsWith('-wal') && head.indexOf(WAL_MAGIC) === 0);
+  return detectDatabaseFile(head) !== undefined || isSqliteLog(name, head);
 }
 
 /** Sums up the files of one volume. Times are those of the last modification, or -Infinity if there is no such file. */

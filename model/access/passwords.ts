@@ -4,6 +4,7 @@
  * values from users whose role may not see them, is in hiding.ts.
  */
 import { HIDDEN } from '../../lib/hidden.js';
+import { joinPatterns } from '../../lib/programs.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import type { TimelineEntry } from '../timeline/types.js';
 import { hideSpecValues } from './hiding.js';
@@ -31,8 +32,10 @@ const URL_PASSWORD =
 const WEBHOOK_PATH =
   /(https?:\/\/(?:hooks\.[\w.-]{1,200}\/|[\w.:-]{1,200}\/(?:api\/(?:v\d+\/)?)?(?:web)?hook(?:s|b2)?\/|api\.telegram\.org\/bot))((?:(?!, |\]$)[^\s"'\\])+)/gi;
 /** The password flags of common clients: `mysql -p`, `redis-cli -a` and `curl -u`. */
-const CLIENT_PASSWORD_FLAG =
-  /((?<![\w-])(?:(?:mysql|mariadb)[\w-]{0,20}(?![\w-]).{0,200}? "?-p|(?:redis|valkey)-cli\b.{0,200}? -a,? |curl\b.{0,200}? (?:-u|--user),? ))((?:(?!, |\]$)\S)+)/g;
+const CLIENT_PASSWORD_FLAG = new RegExp(
+  String.raw`((?<![\w-])(?:${joinPatterns('passwordFlag')}|curl\b.{0,200}? (?:-u|--user),? ))((?:(?!, |\]$)\S)+)`,
+  'g',
+);
 
 /** Masks the passwords in a URL, a command line or a connection string. */
 export function maskPasswords(input: string): string {

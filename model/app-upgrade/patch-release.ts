@@ -13,7 +13,6 @@ export function isPatchRelease(spec: ServiceSpec, formerImage: string): boolean 
   const [former, next] = [parseTagVersion(formerImage), parseTagVersion(getServiceImage(spec))];
   if (!server || server.isGuess || !former || !next || readConvertsData(spec) === true) return false;
   if (former.repository !== next.repository || former.variant !== next.variant) return false;
-  // Since version 10, one number names a series of PostgreSQL.
-  const length = server.kind.name === 'PostgreSQL' && (next.numbers[0] ?? 0) >= 10 ? 1 : 2;
+  const length = (next.numbers[0] ?? 0) >= (server.kind.singleNumberSeriesSince ?? Infinity) ? 1 : 2;
   return former.numbers.slice(0, length).join() === next.numbers.slice(0, length).join();
 }

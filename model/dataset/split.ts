@@ -2,8 +2,8 @@
  * Decides whether a change gives the tasks of a service separate copies of a directory, one on each node. Such tasks
  * wait for no data, so nothing later would stop them. The datasets say where data is, and whose it has been.
  */
+import type { ServerKind } from '../../lib/programs.js';
 import type { Node, ServiceSpec } from '../../proto/types.js';
-import type { ServerKind } from '../directories/servers.js';
 import { toWorkload } from '../directories/sharing.js';
 import { classifyStorage, type MountStorage } from '../directories/storage.js';
 import { containsLocation, isSameLocation, type TrackedMount } from '../directories/write-records.js';

@@ -1,14 +1,13 @@
 /** Chooses the update order (start-first or stop-first) of a service whose user has not set one. */
 import { makeUpdateConfig } from '../../proto/blank.js';
 import type { ServiceSpec, UpdateConfig } from '../../proto/types.js';
+import { findMigratingProgram, hasStatefulImage } from '../directories/programs.js';
 import { recognizeContainerServer } from '../directories/servers.js';
 import { hasState } from '../directories/state.js';
-import { withoutDigest } from '../image/reference.js';
 import { mayBeReproducible } from '../project/mounts.js';
 import { leadsToTasks } from '../route/ports.js';
 import { withAllRoutes } from '../route/service-routes.js';
 import { hasHealthOrReadyCheck } from '../service/monitor.js';
-import { hasKeycloakSettings, isKeycloakImage } from './keycloak.js';
 import { findExclusiveResource, mayExcludeSuccessor } from './order.js';
 
 export const ROLLOUT_FIELDS = ['update_config', 'rollback_config'] as const;
@@ -42,33 +41,25 @@ export function canOverlap(spec: ServiceSpec): boolean {
   return devices.length === 0 && !isStateful && !findExclusiveResource(spec, { allowsOverlap: isUnwritten });
 }
 
-/** Brokers, caches and data stores, which keep their state in memory or in a volume that their image declares. */
-const STATEFUL_IMAGE =
-  /(^|\/)(memcached|rabbitmq|nats|(eclipse-)?mosquitto|emqx|(cp-)?kafka|(cp-)?zookeeper|etcd|consul|vault|minio|meilisearch|typesense|qdrant|neo4j|cassandra|prometheus)(:[^/]*)?$/;
-
-export const isStatefulImage = (image: string): boolean => STATEFUL_IMAGE.test(withoutDigest(image));
-
 /**
  * Whether the service must run as a single instance although it has no exclusive files: two tasks at once would each
  * get only a part of the clients or the work.
  */
 function isSingleton({ mode, task_template: { container_spec: container } }: ServiceSpec): boolean {
-  const { image, hostname, mounts } = container;
+  const { hostname, mounts } = container;
   return (
     !mode.replicated ||
     recognizeContainerServer(container) !== undefined ||
     hostname !== '' ||
     mounts.some(({ source }) => source.endsWith('/docker.sock')) ||
-    isStatefulImage(image)
+    hasStatefulImage(container)
   );
 }
 
 /** The next task of such a server may convert what the old one still uses, so not even a route makes them overlap. */
 function isStatefulServer({ task_template: { container_spec: container } }: ServiceSpec): boolean {
   const server = recognizeContainerServer(container);
-  return (
-    (server !== undefined && !server.isGuess) || isKeycloakImage(container.image) || hasKeycloakSettings(container)
-  );
+  return (server !== undefined && !server.isGuess) || findMigratingProgram(container) !== undefined;
 }
 
 /**

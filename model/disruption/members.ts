@@ -2,6 +2,7 @@
  * Recognizes quorum groups: the tasks that form a clustered data store, such as etcd or a MongoDB replica set, and must
  * therefore stop one at a time.
  */
+import { joinPatterns } from '../../lib/programs.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import { withoutDigest } from '../image/reference.js';
 import { STACK_LABEL } from '../labels.js';
@@ -53,9 +54,7 @@ export const isGroupName = (name: string): boolean =>
 export const formatQuorum = (quorum: ServiceSpec['quorum']): string =>
   quorum?.disabled ? 'false' : (quorum?.group ?? '');
 
-/** The flags and variables with which MongoDB, etcd, Galera, Redis and CockroachDB join their replicas. */
-const REPLICATION_SETTING =
-  /(?:^| )(--replSet[= ]+[\w-]+|--initial-cluster\b|ETCD_INITIAL_CLUSTER=|--wsrep[-_]cluster[-_]address\b|--cluster-enabled[= ]yes|--join\b)/;
+const REPLICATION_SETTING = new RegExp(`(?:^| )(${joinPatterns('clusterSetting')})`);
 
 /** Returns a key that the services of one replica set share, or undefined if the service seems to be in none. */
 export function findReplicaSetKey({ labels, task_template }: ServiceSpec): string | undefined {

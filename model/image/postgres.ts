@@ -1,4 +1,5 @@
 /** Facts about PostgreSQL images: from their configuration, or else from their names. */
+import { POSTGRES } from '../../lib/programs.js';
 import type { ImageVolumes } from '../../proto/gen/swarm/v1/ImageVolumes.js';
 import type { Libc } from './libc.js';
 import { toFullImageName, withoutDigest, withTag } from './reference.js';
@@ -21,7 +22,7 @@ const OFFICIAL_REPOSITORIES = new Set([
   'docker.io/timescale/timescaledb',
 ]);
 
-export const POSTGRES_HOME = '/var/lib/postgresql';
+export const [POSTGRES_HOME] = POSTGRES.dataPaths;
 
 function splitNameAndTag(image: string): { name: string; tag: string } {
   const [, name = '', tag = ''] = /([^/:]+):([^/:]+)$/.exec(withTag(withoutDigest(image))) ?? [];

@@ -1,36 +1,21 @@
 /** Finds the passwords that a database's image applies only when it initializes its data. Pure. */
+import { SERVER_KINDS, type DatabaseAccount, type ServerKind } from '../../lib/programs.js';
 import type { VariableSetting } from '../../proto/gen/swarm/v1/VariableSetting.js';
 import type { ContainerSpec } from '../../proto/types.js';
 import { isDatabasePath, recognizeContainerServer } from '../directories/servers.js';
 import { listPlaceholderNames } from '../variables/placeholders.js';
 
-export interface DatabaseAccount {
-  /** As in `ServerKind.name`. */
-  server: 'PostgreSQL' | 'MySQL' | 'MongoDB';
-  /** The variables that may give the password and the user, in their order of precedence. */
-  passwordKeys: readonly string[];
-  userKeys: readonly string[];
-  defaultUser?: string;
+export interface ServerAccount extends DatabaseAccount {
+  server: ServerKind;
 }
 
-const ACCOUNTS: readonly DatabaseAccount[] = [
-  { server: 'PostgreSQL', passwordKeys: ['POSTGRES_PASSWORD'], userKeys: ['POSTGRES_USER'], defaultUser: 'postgres' },
-  {
-    server: 'MySQL',
-    passwordKeys: ['MARIADB_ROOT_PASSWORD', 'MYSQL_ROOT_PASSWORD'],
-    userKeys: [],
-    defaultUser: 'root',
-  },
-  { server: 'MySQL', passwordKeys: ['MARIADB_PASSWORD', 'MYSQL_PASSWORD'], userKeys: ['MARIADB_USER', 'MYSQL_USER'] },
-  { server: 'MongoDB', passwordKeys: ['MONGO_INITDB_ROOT_PASSWORD'], userKeys: ['MONGO_INITDB_ROOT_USERNAME'] },
-];
-
 /** Returns none for an app, which has the same variables in order to log in. */
-export function listDatabaseAccounts(container: ContainerSpec): DatabaseAccount[] {
+export function listDatabaseAccounts(container: ContainerSpec): ServerAccount[] {
   const server = recognizeContainerServer(container);
   const hasDatabaseMount = container.mounts.some(({ target }) => isDatabasePath(target));
   if (server ? server.isGuess && !hasDatabaseMount : !hasDatabaseMount) return [];
-  return ACCOUNTS.filter((account) => !server || server.isGuess || account.server === server.kind.name);
+  const kinds = server && !server.isGuess ? [server.kind] : SERVER_KINDS;
+  return kinds.flatMap((kind) => kind.accounts?.map((account) => ({ ...account, server: kind })) ?? []);
 }
 
 /** Where a container gets a value from. Each new version of a secret or a stored variable has another name. */

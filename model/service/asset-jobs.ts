@@ -2,6 +2,7 @@
  * Tells a job that copies assets into a volume from a database migration. A rollback must run the first again, and must
  * never run the second in its old version. So a job in doubt counts as a migration. Pure.
  */
+import { SERVER_KINDS } from '../../lib/programs.js';
 import type { ContainerSpec, ServiceSpec } from '../../proto/types.js';
 import { areOverlapping, listDirectoryMounts, type DirectoryMount } from '../directories/directory.js';
 import { splitCommands } from '../directories/servers.js';
@@ -15,7 +16,11 @@ const FILE_COMMAND =
 const ASSET_PATH = /(^|[/_.-])(assets|static|staticfiles|public|html|www|htdocs|dist|build)$/;
 /** Words of a name, a command or a variable that suggest a database. A URL or a stored value may lead to one. */
 const DATABASE_HINT =
-  /migrat|schema|upgrade|database|sql|postgres|mongo|(?<![a-z])(db|dsn|pg[a-z]+)(?![a-z])|\b(?!https?:)\w+:\/\/|\$\{/i;
+  /migrat|schema|upgrade|database|sql|(?<![a-z])(db|dsn|pg[a-z]+)(?![a-z])|\b(?!https?:)\w+:\/\/|\$\{/i;
+const DATABASE_NAME = new RegExp(
+  SERVER_KINDS.flatMap(({ images = [], mayBeCache }) => (mayBeCache ? [] : images)).join('|'),
+  'i',
+);
 
 interface ServiceMount extends DirectoryMount {
   container: ContainerSpec;
@@ -50,6 +55,6 @@ function mayUseDatabase({ name, depends_on, task_template: { container_spec: con
   return (
     depends_on.length + secrets.length + configs.length > 0 ||
     /migrat/i.test(name) ||
-    [...command, ...args, ...env].some((text) => DATABASE_HINT.test(text))
+    [...command, ...args, ...env].some((text) => DATABASE_HINT.test(text) || DATABASE_NAME.test(text))
   );
 }

@@ -3,6 +3,7 @@ import type { Nanos } from '../../lib/clock.js';
 import type { ImageVolumes } from '../../proto/gen/swarm/v1/ImageVolumes.js';
 import type { TaskSpec, UpdateConfig } from '../../proto/types.js';
 import { hasCustomMonitor, getHealthCheckTiming } from './monitor.js';
+import { hasTraefikLabels } from './traefik.js';
 
 /** The timing of the image's own HEALTHCHECK. An interval of 0 means that it has none. */
 export type ImageCheck = Pick<ImageVolumes, 'check_interval' | 'check_start_period'>;
@@ -14,7 +15,7 @@ export type ImageCheck = Pick<ImageVolumes, 'check_interval' | 'check_start_peri
 export function allowsQuickChecks({ container_spec: { labels } }: TaskSpec, config: UpdateConfig | null): boolean {
   // A service with Traefik labels must wait for the engine's check, because Traefik sends no requests to a container
   // whose health is still `starting`.
-  return !hasCustomMonitor(config) && !Object.keys(labels).some((key) => key.startsWith('traefik.'));
+  return !hasCustomMonitor(config) && !hasTraefikLabels(labels);
 }
 
 /**

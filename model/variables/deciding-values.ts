@@ -6,6 +6,7 @@
  * reported. Pure.
  */
 import { isDeepStrictEqual } from 'node:util';
+import { POSTGRES } from '../../lib/programs.js';
 import type { ContainerSpec } from '../../proto/types.js';
 import { recognizeServer } from '../directories/servers.js';
 import { findStandbyCommandProblem, listSettingsPaths } from '../volume/standby-requirements.js';
@@ -19,7 +20,7 @@ type ContainerTexts = Pick<ContainerSpec, 'image' | 'command' | 'args' | 'env'>;
  */
 export function describeDecisions({ image, command, args, env }: ContainerTexts): Record<string, string | undefined> {
   const server = recognizeServer({ image, env, words: [...command, ...args] });
-  const isPostgres = server?.kind.name === 'PostgreSQL';
+  const isPostgres = server?.kind === POSTGRES;
   return {
     'database server': server && `${server.kind.name}${server.isGuess ? ' (by its variables)' : ''}`,
     'data directory': server?.dataPaths.join(', '),

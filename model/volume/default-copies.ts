@@ -4,10 +4,10 @@
  * store the result in `Service.separate_volumes`, so that it outlasts a scale to one replica or none. Pure.
  */
 import type { Mount, Service, ServiceSpec, Volume } from '../../proto/types.js';
+import { hasStatefulImage } from '../directories/programs.js';
 import { isDatabasePath } from '../directories/servers.js';
 import { toWorkload, type WorkloadMount } from '../directories/sharing.js';
 import { isDisposablePath, isStorePath } from '../directories/stores.js';
-import { isStatefulImage } from '../disruption/default-order.js';
 import { listLocalVolumes } from '../service/local-volumes.js';
 import { isSharedBy, isSoleUser, type SharingService } from './binding.js';
 import { hasBoundServices } from './copies.js';
@@ -94,7 +94,7 @@ function mayHoldDatabase(spec: ServiceSpec, source: string, { hasDatabase }: Cop
   const isDatabase = (mount: WorkloadMount): boolean =>
     mount.dataPath !== undefined ||
     isDatabasePath(mount.target) ||
-    isStatefulImage(container.image) ||
+    hasStatefulImage(container) ||
     hasDatabase(spec.name, mount);
   return mounts.some((mount) => mount.source === source && mount.mayConflict && isDatabase(mount));
 }

@@ -3,12 +3,15 @@
  * when a program keeps those writes outside the volume: in its memory, or in a log beside a mounted file. Pure.
  */
 import { posix } from 'node:path';
+import { hasSqliteName } from '../../lib/database-files.js';
+import { findProgramByImage } from '../../lib/programs.js';
 import type { BackupPolicy, ContainerSpec, Mount, WriteGap } from '../../proto/types.js';
 import { arePathsNested } from '../directories/directory.js';
-import { recognizeContainerServer, runsImageDefault } from '../directories/servers.js';
+import { hasStatefulImage } from '../directories/programs.js';
+import { recognizeContainerServer } from '../directories/servers.js';
 import { isWithin } from '../host-paths/binds.js';
-import { deriveServiceName } from '../image/reference.js';
 import { getBackupMethod } from './methods/table.js';
+import { hasAppendOnlyFile, savesAtStop } from './redis.js';
 
 export type WriteGapCause = WriteGap['cause'];
 
@@ -21,47 +24,14 @@ export interface MemoryStoreProgram {
   isRedis: boolean;
 }
 
-/** By the name of the image. `recognizeContainerServer` knows Redis, Valkey and KeyDB. */
-const OTHER_MEMORY_STORES = new Map<string, MemoryStoreProgram>([
-  ['redict', { name: 'Redict', dataPaths: ['/data'], savesAtStop: true, isRedis: true }],
-  ['dragonfly', { name: 'Dragonfly', dataPaths: ['/data'], savesAtStop: true, isRedis: false }],
-  ['eclipse-mosquitto', { name: 'Mosquitto', dataPaths: ['/mosquitto/data'], savesAtStop: true, isRedis: false }],
-]);
-
-/** The variables whose values the images of Redis Stack, Valkey and Bitnami add to the server's command. */
-const FLAGS_VARIABLE = /^(?:REDIS_ARGS|(?:REDIS|VALKEY|KEYDB)_EXTRA_FLAGS)=(.*)/s;
-const BITNAMI_IMAGE = /(^|\/)bitnami(legacy|secure)?\//;
-const BITNAMI_AOF_OFF = /^(REDIS|VALKEY|KEYDB)_AOF_ENABLED=(no|false|0)$/i;
-
-/** Returns the words of the command line without their quotes. An empty argument stays, as in `--save ""`. */
-function listServerWords({ command, args, env }: ContainerSpec): string[] {
-  const parts = [...command, ...args, ...env.flatMap((entry) => FLAGS_VARIABLE.exec(entry)?.[1] ?? [])];
-  return parts.flatMap((part) => part.trim().split(/[\s;]+/)).map((word) => word.replaceAll(/['"]/g, '').toLowerCase());
-}
-
-function findLastValue(words: readonly string[], flag: string): string | undefined {
-  const index = words.lastIndexOf(flag);
-  return index < 0 ? undefined : (words[index + 1] ?? '');
-}
-
-/** A configuration file cannot be read here, so a server that has one may lack the append-only file. */
-export function hasAppendOnlyFile(container: ContainerSpec): boolean {
-  const { image, command, args, env } = container;
-  const value = findLastValue(listServerWords(container), '--appendonly');
-  if (value !== undefined) return value === 'yes';
-  const runsBitnamiScript = BITNAMI_IMAGE.test(image) && runsImageDefault([...command, ...args]);
-  return runsBitnamiScript && !env.some((entry) => BITNAMI_AOF_OFF.test(entry));
-}
-
 function recognizeMemoryStore(container: ContainerSpec): MemoryStoreProgram | undefined {
   const server = recognizeContainerServer(container);
-  const program =
-    server?.kind.name === 'Redis'
-      ? { name: 'Redis', dataPaths: server.dataPaths, savesAtStop: true, isRedis: true }
-      : OTHER_MEMORY_STORES.get(deriveServiceName(container.image));
-  if (!program?.isRedis) return program;
-  if (hasAppendOnlyFile(container)) return undefined;
-  return { ...program, savesAtStop: findLastValue(listServerWords(container), '--save') !== '' };
+  const program = server?.kind ?? (hasStatefulImage(container) ? findProgramByImage(container.image) : undefined);
+  if (!program?.memory) return undefined;
+  const { isRedis } = program.memory;
+  if (isRedis && hasAppendOnlyFile(container)) return undefined;
+  const dataPaths = (server ?? program).dataPaths ?? [];
+  return { name: program.name, dataPaths, isRedis, savesAtStop: !isRedis || savesAtStop(container) };
 }
 
 /**
@@ -76,8 +46,6 @@ export function findMemoryStore(container: ContainerSpec, target: string): Memor
 
 export const keepsWritesInMemory = (container: ContainerSpec, target: string): boolean =>
   findMemoryStore(container, target) !== undefined;
-
-export const hasSqliteName = (path: string): boolean => /\.(db3?|s3db|sqlite3?|sqlitedb)$/i.test(path);
 
 /** SQLite writes its log beside the database. Beside a file that is mounted alone, that is in the container's layer. */
 export function isSqliteFileWithoutLog(container: ContainerSpec, { target, volume_options }: Mount): boolean {

@@ -152,7 +152,7 @@ function listLeftBehindRisks(
     const text = `${prefix} an anonymous volume on ${node}. If that has data, stop Compose and run ${copy} before you deploy${isEmpty ? '' : ', and mount that volume there'}`;
     const database = recognizeContainerServer(spec.task_template.container_spec);
     const hasData =
-      isEmpty || (database?.kind.name !== 'Redis' && database?.dataPaths.some((path) => arePathsNested(path, target)));
+      isEmpty || (!database?.kind.mayBeCache && database?.dataPaths.some((path) => arePathsNested(path, target)));
     return [
       hasData ? createQuestion('EMPTY_DATA', [spec.name], text) : createWarning('compose_anonymous_volume', text),
     ];

@@ -1,27 +1,26 @@
 /** Finds programs that keep their data under their host name, if that name can change. */
 import { collectItems } from '../../lib/listing.js';
+import { findProgramByImage } from '../../lib/programs.js';
 import type { Service, ServiceSpec, Task } from '../../proto/types.js';
-import { withoutDigest } from '../image/reference.js';
 import { createQuestion } from '../questions/question.js';
 import { listSlotHostnames, getsDefaultHostname, hasOwnHostname, outlastsTask } from '../task/hostname.js';
 import type { ProposedChanges, WarningRuleAccess } from './proposal.js';
 import type { Risk } from './risk.js';
 import { createWarning } from './warning.js';
 
-/** Bitnami's image calls its node rabbit@localhost. */
-const RABBITMQ_IMAGE = /(?<!bitnami\w*\/)(?<![^/])rabbitmq(:[^/]*)?$/;
-const FIXED_NODE_NAME = /^RABBITMQ_NODENAME=.+@/;
-
 function keepsDataUnderHostname({ task_template: template }: ServiceSpec): boolean {
   const { image, env, mounts } = template.container_spec;
-  const isRabbitMq = RABBITMQ_IMAGE.test(withoutDigest(image)) && !env.some((entry) => FIXED_NODE_NAME.test(entry));
-  return isRabbitMq && hasOwnHostname(template) && mounts.some(outlastsTask);
+  const fixedBy = findProgramByImage(image)?.dataByHostname?.fixedBy;
+  if (!fixedBy || [image, ...env].some((text) => fixedBy.test(text))) return false;
+  return hasOwnHostname(template) && mounts.some(outlastsTask);
 }
 
 const getHostname = ({ task_template }: ServiceSpec): string => task_template.container_spec.hostname;
 
-const describeRisk = ({ name }: ServiceSpec, risk: string, remedy: string): string =>
-  `${name}: RabbitMQ keeps its data under its host name, which changes ${risk}. It then starts empty. ${remedy}`;
+const findProgram = ({ task_template }: ServiceSpec) => findProgramByImage(task_template.container_spec.image);
+
+const describeRisk = (spec: ServiceSpec, risk: string, remedy: string): string =>
+  `${spec.name}: ${findProgram(spec)?.name} keeps its data under its host name, which changes ${risk}. It then starts empty. ${remedy}`;
 
 const adviseKeeping = (hostname: string): string => `Set "hostname: '${hostname}'" to keep its present data`;
 
@@ -74,7 +73,7 @@ export function listRestoredHostnameWarnings(
   if (!keepsDataUnderHostname(spec) || getHostname(spec) !== '') return [];
   const losesInheritedName = hasInheritedHostname(tasks) && Object.keys(restored_hostnames).length === 0;
   if (!isCopy && !losesInheritedName) return [];
-  const remedy = 'Afterwards, set its hostname to the NAME of its folder mnesia/rabbit@NAME';
+  const remedy = `Afterwards, set its hostname to the NAME of its folder ${findProgram(spec)?.dataByHostname?.folder}`;
   return [describeRisk(spec, isCopy ? 'in a copy' : 'with the restore', remedy)];
 }
 

@@ -1,4 +1,5 @@
 /** Reads the images of the changed services once, for all rules. */
+import { POSTGRES } from '../../lib/programs.js';
 import type { ContainerSpec, ServiceSpec } from '../../proto/types.js';
 import type { ClusterAccess } from '../cluster-access.js';
 import { findServerDataPath, isDatabasePath, recognizeContainerServer } from '../directories/servers.js';
@@ -22,7 +23,7 @@ export function mayRelocateData({ spec, before }: ServiceChange): boolean {
     JSON.stringify([
       container.image,
       container.mounts.map(({ target }) => target).sort(),
-      findServerDataPath('PostgreSQL', container),
+      findServerDataPath(POSTGRES.name, container),
     ]);
   return !isJob(spec) && (!before || describe(getContainer(spec)) !== describe(getContainer(before)));
 }

@@ -1,4 +1,5 @@
 /** Finds out if PostgreSQL would not find its data, or keep it outside the mount that is meant for it. */
+import { POSTGRES } from '../../lib/programs.js';
 import type { ImageVolumes } from '../../proto/gen/swarm/v1/ImageVolumes.js';
 import type { ContainerSpec, Mount, ServiceSpec } from '../../proto/types.js';
 import { hasDefaultCommand } from '../directories/programs.js';
@@ -43,13 +44,13 @@ export const listPostgresRisks = ({ services, images, isRollback }: InspectedCha
 const OTHER_DATA_SETTING = /data[_-]directory|config[_-]file/;
 
 const runsPostgres = (container: ContainerSpec): boolean =>
-  hasDefaultCommand(container) || recognizeContainerServer(container)?.kind.name === 'PostgreSQL';
+  hasDefaultCommand(container) || recognizeContainerServer(container)?.kind === POSTGRES;
 
 /** Returns the data directory, if the container runs the PostgreSQL of its image and that directory is known. */
 export function findPostgresData(container: ContainerSpec, image: ImageVolumes | undefined): string | undefined {
   if (!image?.postgres_data || !runsPostgres(container)) return undefined;
   if (OTHER_DATA_SETTING.test([...container.command, ...container.args].join(' '))) return undefined;
-  const path = findServerDataPath('PostgreSQL', container) ?? image.postgres_data;
+  const path = findServerDataPath(POSTGRES.name, container) ?? image.postgres_data;
   return /^\/[\w./-]*$/.test(path) ? normalizeMountTarget(path) : undefined;
 }
 
@@ -89,7 +90,7 @@ export function findMountProblem(container: ContainerSpec, image: ImageVolumes |
 function findLikelyRefusal(container: ContainerSpec, mounts: readonly Mount[]): MountProblem | undefined {
   const major = isOfficialPostgres(container.image) ? parsePostgresMajor(container.image) : undefined;
   if (major === undefined || (major !== 'floating' && major < 18)) return undefined;
-  if (!runsPostgres(container) || findServerDataPath('PostgreSQL', container) !== undefined) return undefined;
+  if (!runsPostgres(container) || findServerDataPath(POSTGRES.name, container) !== undefined) return undefined;
   const mayHaveOtherData = mounts.filter(({ target }) => isDataTarget(target, POSTGRES_HOME)).length > 1;
   const advice = mayHaveOtherData
     ? 'Keep only the mount that has the data'

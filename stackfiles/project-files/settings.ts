@@ -4,10 +4,12 @@
  * deploy from another checkout would replace or delete them. So if the guess is unclear, the folder counts as data.
  * Pure.
  */
+import { PROGRAMS } from '../../lib/programs.js';
 import { isPlaceholderFile, parseManifest } from '../../model/project/manifest.js';
 import type { MountListing } from './reader.js';
 
-const SETTINGS_FILE = /(\.(conf|cnf|cfg|ini|toml|env|properties)|\/Caddyfile)$/i;
+const SETTINGS_NAMES = PROGRAMS.flatMap(({ settingsFile }) => settingsFile ?? []);
+const SETTINGS_FILE = new RegExp(`(\\.(conf|cnf|cfg|ini|toml|env|properties)|/(${SETTINGS_NAMES.join('|')}))$`, 'i');
 const SETTINGS_WORD = /(^|[^a-z])(conf|configs?|configuration|settings|etc)([^a-z]|$)/i;
 /** Programs also keep their data in these formats, but hardly in a file that is mounted by itself. */
 const SETTINGS_IF_SINGLE_FILE = /\.(ya?ml|xml|php|py|js|sh)$/i;

@@ -2,7 +2,7 @@
 import { swarmError } from '../../../lib/errors.js';
 import { findDatabase } from '../../../model/dataset/writers.js';
 import { isDatabasePath } from '../../../model/directories/servers.js';
-import { hasDefaultCommand } from '../../../model/directories/programs.js';
+import { hasDefaultCommand, hasStatefulImage } from '../../../model/directories/programs.js';
 import {
   adviseOnSharing,
   expectsNoOtherWriter,
@@ -11,7 +11,6 @@ import {
   toWorkload,
   type WorkloadMount,
 } from '../../../model/directories/sharing.js';
-import { isStatefulImage } from '../../../model/disruption/default-order.js';
 import { isSharedBy, resolveSharing, type SharingService } from '../../../model/volume/binding.js';
 import { withSharing } from '../../../model/volume/default-sharing.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
@@ -51,7 +50,7 @@ function listContestedMounts(view: StoreView, service: SharingService): Workload
   const conflicts = findMountOverlaps(workload, workload, undefined, view).filter(isConflict);
   const mayBeServer = (mount: WorkloadMount): boolean =>
     expectsNoOtherWriter(mount) &&
-    (isStatefulImage(container.image) || (isDatabasePath(mount.target) && hasDefaultCommand(container)));
+    (hasStatefulImage(container) || (isDatabasePath(mount.target) && hasDefaultCommand(container)));
   const holdsServerData = (mount: WorkloadMount): boolean => conflicts.some(({ own }) => own.target === mount.target);
   return shared.filter((mount) => holdsServerData(mount) || mayBeServer(mount));
 }

@@ -4,6 +4,7 @@
  * The copy shares nothing with the original stack but its images. It has no published ports, HTTP routes, schedules,
  * backups or privileges. Pure.
  */
+import { PROGRAMS } from '../../../lib/programs.js';
 import { COPY_LABEL, PRE_DEPLOY_LABEL, REHEARSE_LABEL, ROUTE_LABEL, STACK_LABEL } from '../../../model/labels.js';
 import { getPublishedPorts, listClusterNetworks } from '../../../model/network/needs.js';
 import { NETWORK_OPTIONS } from '../../../model/network/options.js';
@@ -33,7 +34,7 @@ import { withFoldersAsVolumes } from './restore-folders.js';
 type Labels = Record<string, string>;
 
 /** These labels are dropped, or a user's own reverse proxy would send the original's traffic to the copy. */
-const PROXY_LABEL = /^(traefik\.|caddy(_\d+)?($|\.))/i;
+const isProxyLabel = (key: string): boolean => PROGRAMS.some(({ proxyLabel }) => proxyLabel?.test(key));
 /** Labels whose values are names of objects in the stack, and must be renamed too. */
 const NAME_VALUED_LABELS = [PRE_DEPLOY_LABEL, BASE_LABEL];
 /** The network for services that had no network, or only a network of their host. */
@@ -108,7 +109,7 @@ class ManifestCopier {
   #copyLabels(labels: Labels): Labels {
     const nameLabels = Object.entries(labels).filter(([key]) => NAME_VALUED_LABELS.includes(key));
     return {
-      ...omitKeys(labels, (key) => key === ROUTE_LABEL || key === REHEARSE_LABEL || PROXY_LABEL.test(key)),
+      ...omitKeys(labels, (key) => key === ROUTE_LABEL || key === REHEARSE_LABEL || isProxyLabel(key)),
       ...Object.fromEntries(nameLabels.map(([key, value]) => [key, this.#rename(value)])),
       [STACK_LABEL]: this.#name,
       [COPY_LABEL]: this.#original.set.stack,

@@ -83,7 +83,7 @@ export function planDataTransfer(view: StoreView, manifest: SetManifest, request
 /** A dump is loaded by the other stack's own server. The files of a database also have its users. */
 function keepsLogins({ task_template }: ServiceSpec, { policy }: SetVolume): boolean {
   const server = recognizeContainerServer(task_template.container_spec);
-  return server?.kind.setup !== undefined && policy.backup?.method !== 'dump';
+  return server?.kind.setupVariable !== undefined && policy.backup?.method !== 'dump';
 }
 
 /** Returns the mounts of all of the entry's data. */

@@ -1,6 +1,7 @@
 /** Asks before a Redis with data is restarted with an append-only file. It would ignore its snapshot, and start empty. */
 import { createQuestion } from '../../../model/questions/question.js';
-import { findMemoryStore, hasAppendOnlyFile } from '../../../model/volume/write-gaps.js';
+import { hasAppendOnlyFile } from '../../../model/volume/redis.js';
+import { findMemoryStore } from '../../../model/volume/write-gaps.js';
 import type { QuestionRule } from './context.js';
 
 export const findIgnoredSnapshots: QuestionRule = ({ services }) =>

@@ -1,7 +1,7 @@
 /** Tries a password on a running database, with the client of its own image. */
 import { SwarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
-import type { DatabaseAccount } from '../../../model/questions/database-passwords.js';
+import { MYSQL, POSTGRES, type ServerKind } from '../../../lib/programs.js';
 import type { Task } from '../../../proto/types.js';
 import { getTaskContainerId } from '../../data/backups/backup-plan.js';
 import { toShellCommand } from '../../data/backups/postgres/scripts.js';
@@ -34,13 +34,13 @@ client=$(command -v mariadb || command -v mysql) || exit 1
 output=$(MYSQL_PWD=$password "$client" --no-defaults --connect-timeout=10 -h "$address" -u "$user" -e 'SELECT 1' 2>&1) && exit
 case $output in *'ERROR 1045'*) exit ${EXIT_REFUSED} ;; *) exit 1 ;; esac`;
 
-const SCRIPTS: Partial<Record<DatabaseAccount['server'], string>> = {
-  PostgreSQL: POSTGRES_SCRIPT,
-  MySQL: MYSQL_SCRIPT,
-};
+const SCRIPTS = new Map([
+  [POSTGRES, POSTGRES_SCRIPT],
+  [MYSQL, MYSQL_SCRIPT],
+]);
 
 export interface DatabaseLogin {
-  server: DatabaseAccount['server'];
+  server: ServerKind;
   user: string;
   password: string;
 }
@@ -50,7 +50,7 @@ export async function tryDatabaseLogin(
   task: Task,
   { server, user, password }: DatabaseLogin,
 ): Promise<'accepted' | 'refused' | 'unknown'> {
-  const script = SCRIPTS[server];
+  const script = SCRIPTS.get(server);
   if (script === undefined || explainExecDenial(view, task) !== undefined) return 'unknown';
   const request = {
     containerId: getTaskContainerId(task),

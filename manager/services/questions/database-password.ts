@@ -6,7 +6,7 @@ import { hasRun } from '../../../model/convergence/observed.js';
 import {
   findValueSource,
   listDatabaseAccounts,
-  type DatabaseAccount,
+  type ServerAccount,
   type ValueSource,
 } from '../../../model/questions/database-passwords.js';
 import type { ChangeProposal } from '../../../model/questions/proposal.js';
@@ -87,7 +87,7 @@ const identifySource = ({ key, text, secret, variables }: ValueSource): string =
 interface AccountChange {
   service: Service;
   spec: ServiceSpec;
-  account: DatabaseAccount;
+  account: ServerAccount;
   readValue: ValueReader;
 }
 

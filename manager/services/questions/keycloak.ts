@@ -1,5 +1,6 @@
-/** Asks before an update runs two minor versions of Keycloak on one database. */
-import { hasKeycloakSettings, isKeycloakImage } from '../../../model/disruption/keycloak.js';
+/** Asks before an update runs two minor versions on one database, of a program that migrates it at the start. */
+import { findProgramByImage } from '../../../lib/programs.js';
+import { findMigratingProgram } from '../../../model/directories/programs.js';
 import { createQuestion } from '../../../model/questions/question.js';
 import type { ContainerSpec, ServiceSpec } from '../../../proto/types.js';
 import type { QuestionRule } from './context.js';
@@ -11,17 +12,15 @@ export const findKeycloakOverlaps: QuestionRule = ({ services }) =>
 
 /**
  * Patch releases share their schema. Any new image may change it if the tag has no minor version, or is that of the
- * user's own image. Returns undefined for other programs.
+ * user's own image.
  */
-function findSchemaVersion(container: ContainerSpec): string | undefined {
-  const { image } = container;
-  if (isKeycloakImage(image)) return /:(\d+\.\d+)[^/:@]*(@|$)/.exec(image)?.[1] ?? image;
-  return hasKeycloakSettings(container) ? image : undefined;
-}
+const findSchemaVersion = ({ image }: ContainerSpec): string =>
+  (findProgramByImage(image) && /:(\d+\.\d+)[^/:@]*(@|$)/.exec(image)?.[1]) ?? image;
 
 function describeOverlap(spec: ServiceSpec, before: ServiceSpec): string[] {
-  const [old, next] = [before, spec].map(({ task_template }) => findSchemaVersion(task_template.container_spec));
-  if (old === undefined || next === undefined || old === next) return [];
+  const [old, next] = [before.task_template.container_spec, spec.task_template.container_spec];
+  const program = findMigratingProgram(old) && findMigratingProgram(next);
+  if (!program || findSchemaVersion(old) === findSchemaVersion(next)) return [];
   const { order, parallelism = 1 } = spec.update_config ?? {};
   const replicas = spec.mode.replicated?.replicas ?? Infinity;
   const settings = [
@@ -30,6 +29,6 @@ function describeOverlap(spec: ServiceSpec, before: ServiceSpec): string[] {
   ];
   if (replicas === 0 || settings.length === 0) return [];
   return [
-    `${spec.name}: its old version would still run while the new one migrates the database, which Keycloak does not support. Use ${settings.join(' and ')}`,
+    `${spec.name}: its old version would still run while the new one migrates the database, which ${program.name} does not support. Use ${settings.join(' and ')}`,
   ];
 }

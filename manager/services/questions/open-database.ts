@@ -1,22 +1,13 @@
 /** Asks before a database's port is published at a public address, where a host's firewall does not block it. */
+import { PROGRAMS } from '../../../lib/programs.js';
 import { formatShortList } from '../../../lib/short-list.js';
+import { recognizeContainerServer } from '../../../model/directories/servers.js';
 import { isPrivateAddress, listPublicAddresses } from '../../../model/dns/addresses.js';
 import { getPublishedPorts } from '../../../model/network/needs.js';
 import { getNodeName } from '../../../model/node/name.js';
 import { createQuestion } from '../../../model/questions/question.js';
 import type { Node, PortConfig, ServiceSpec } from '../../../proto/types.js';
 import type { QuestionRule } from './context.js';
-
-const DATABASES_BY_PORT: ReadonlyMap<number, string> = new Map([
-  [1433, 'SQL Server'],
-  [2379, 'etcd'],
-  [3306, 'MySQL'],
-  [5432, 'PostgreSQL'],
-  [6379, 'Redis'],
-  [9200, 'Elasticsearch'],
-  [11211, 'Memcached'],
-  [27017, 'MongoDB'],
-]);
 
 /** Only IPv4 counts, since the mesh uses IPv6 only on request. 169.254.0.0/16 is link-local. */
 const isPublicAddress = (address: string): boolean =>
@@ -25,11 +16,18 @@ const isPublicAddress = (address: string): boolean =>
 const hasPublicAddress = (node: Node): boolean =>
   [...listPublicAddresses(node), ...(node.description?.encryption?.addresses ?? [])].some(isPublicAddress);
 
-const listOpenPorts = (spec: ServiceSpec | null): PortConfig[] =>
-  (spec ? getPublishedPorts(spec) : []).filter(
-    ({ protocol, target_port, host_ip }) =>
-      protocol === 'tcp' && DATABASES_BY_PORT.has(target_port) && (host_ip === '' || isPublicAddress(host_ip)),
-  );
+function listOpenPorts(spec: ServiceSpec | null): (PortConfig & { program: string })[] {
+  if (!spec) return [];
+  const server = recognizeContainerServer(spec.task_template.container_spec)?.kind;
+  return getPublishedPorts(spec).flatMap((port) => {
+    const { protocol, target_port, host_ip } = port;
+    const program = server?.sharedPorts?.includes(target_port)
+      ? server
+      : PROGRAMS.find(({ ports }) => ports?.includes(target_port));
+    const isOpen = protocol === 'tcp' && (host_ip === '' || isPublicAddress(host_ip));
+    return program && isOpen ? { ...port, program: program.name } : [];
+  });
+}
 
 export const findOpenDatabases: QuestionRule = ({ services }, { view }) =>
   services.flatMap(({ spec, before }) => {
@@ -41,6 +39,6 @@ export const findOpenDatabases: QuestionRule = ({ services }, { view }) =>
     return createQuestion(
       'OPEN_DATABASE',
       [spec.name],
-      `${spec.name}: the port of ${DATABASES_BY_PORT.get(port)} would be open at the public address of ${formatShortList(nodes)}, where neither ufw nor firewalld blocks it. Other services need no published port. For the nodes alone, publish "127.0.0.1:${published || port}:${port}". From your machine, use "swarm port-forward"`,
+      `${spec.name}: the port of ${opened.program} would be open at the public address of ${formatShortList(nodes)}, where neither ufw nor firewalld blocks it. Other services need no published port. For the nodes alone, publish "127.0.0.1:${published || port}:${port}". From your machine, use "swarm port-forward"`,
     );
   });

@@ -29,6 +29,24 @@ test('the port of a database is asked about once, and only if the internet can r
   assert.equal(await ask(findOpenDatabases, publish(5432), null), '');
 });
 
+test('a port that other programs use too is asked about only for the database itself', async () => {
+  const publish = (image: string, target_port: number, ...args: string[]) => {
+    const endpoint_spec = { ports: [{ target_port, published_port: target_port }] };
+    return ask(
+      findOpenDatabases,
+      { task_template: { container_spec: { image, args } }, endpoint_spec },
+      null,
+      '203.0.113.7',
+    );
+  };
+  assert.equal(await publish('clickhouse/clickhouse-server:25.8', 8123), 'OPEN_DATABASE');
+  assert.equal(await publish('couchdb:3', 5984), 'OPEN_DATABASE');
+  assert.equal(await publish('homeassistant/home-assistant', 8123), '');
+  assert.equal(await publish('minio/minio', 9000), '');
+  assert.equal(await publish('f1yegor/clickhouse-exporter', 9000), '');
+  assert.equal(await publish('clickhouse', 9000, 'clickhouse-client'), '');
+});
+
 test('an append-only file is asked about only if Redis has kept a snapshot in the same volume', async () => {
   const redis = (source: string, ...args: string[]): ServiceSpecInput => ({
     task_template: {
