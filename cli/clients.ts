@@ -26,13 +26,8 @@ const clientContexts = new WeakMap<Client, ClientContext>();
 
 type ClientIo = Omit<ClientContext, 'endpoint' | 'timeouts'> & { timeouts?: Partial<CallTimeouts>; env: EnvVariables };
 
-function connect<C extends Client>(
-  service: 'Control' | 'LocalNode',
-  endpoint: Endpoint,
-  io: ClientIo,
-  headers?: Record<string, string>,
-): C {
-  const client = createLocalClient<C>(service, endpoint.createDialer(), getAuthor(io.env), headers);
+function connect<C extends Client>(service: 'Control' | 'LocalNode', endpoint: Endpoint, io: ClientIo): C {
+  const client = createLocalClient<C>(service, endpoint.createDialer(), getAuthor(io.env));
   const { clock, random } = io;
   clientContexts.set(client, {
     endpoint,
@@ -44,9 +39,7 @@ function connect<C extends Client>(
   return client;
 }
 
-/** `headers` are sent with each call. */
-export const connectControl = (endpoint: Endpoint, io: ClientIo, headers?: Record<string, string>): ControlClient =>
-  connect('Control', endpoint, io, headers);
+export const connectControl = (endpoint: Endpoint, io: ClientIo): ControlClient => connect('Control', endpoint, io);
 export const connectNode = (endpoint: Endpoint, io: ClientIo): LocalNodeClient => connect('LocalNode', endpoint, io);
 
 export function getClientContext(client: Client): ClientContext {

@@ -38,7 +38,6 @@ import { MIGRATIONS } from './cluster/migrations/list.js';
 import { checkMigrationsKnown } from './cluster/migrations/run.js';
 import { createManagerBackup } from './cluster/recovery/backup.js';
 import { computeReconnectWindow } from './cluster/sessions/timing.js';
-import { withHiddenTargetAddresses } from './access/roles/hidden-targets.js';
 import { createClusterApi } from './control/api.js';
 import { createControlHandlers } from './control/grpc.js';
 import { LeaderLink } from './control/leader-link.js';
@@ -191,7 +190,7 @@ export class Manager {
     const { recentUse, networkDiagnostics, dial, auditEvents } = this.#agents;
     const { callNode, images, filesets } = this.#nodes;
     const { layerSupply } = images.cache;
-    const api = createClusterApi({
+    return createClusterApi({
       ...{ identity: dialer.identity, store, clock, random, log, barrier, dialer, leaderAddr },
       ...{ dial, callNode, auditEvents, networkDiagnostics, findSince, wasExplained },
       registry: images.registry,
@@ -206,7 +205,6 @@ export class Manager {
       group: raft,
       samples: recentUse,
     });
-    return withHiddenTargetAddresses(store, api);
   }
 
   #addRpcServices(asLeader: LoopOptions, nodeCa: NodeCaHandlers): void {

@@ -5,6 +5,7 @@ import { withRepositoryRelay } from './access/tunnels/relay.js';
 import type { AgentServices } from './agent-services.js';
 import { withBuiltInTarget } from './data/backups/built-in/calls.js';
 import { withPasswordGuard } from './data/backups/password-guard.js';
+import { withoutRawErrors } from './data/backups/target-errors.js';
 import { FilesetReplicator } from './data/filesets/fileset-replicator.js';
 import type { ManagerFoundation } from './foundation.js';
 import type { ManagerOptions } from './options.js';
@@ -41,11 +42,12 @@ export function createNodeClients(
   });
   const engines = createPullEngines(images.cache.layerSupply, (load) => auditEvents.recordImageLoad(load));
   const sources = new ImageSources({ store, clock, log, engines, callNode });
+  // A simulation passes its own `callNode`, and has no connections through which restic's image could be inspected.
+  const callWithImage = options.callNode ?? withResticImage(sources, callNode);
   return {
-    // A simulation passes its own `callNode`, and has no connections through which restic's image could be inspected.
     callNode: withPasswordGuard(
       store,
-      withBuiltInTarget(store, options.callNode ?? withResticImage(sources, callNode)),
+      withBuiltInTarget(store, withoutRawErrors({ store, clock, log }, callWithImage)),
     ),
     images,
     pulls: { engines, sources },

@@ -49,8 +49,6 @@ export interface ClusterCall {
   signal: AbortSignal;
   /** How long the CLI's client waits for the response. That client ignores `signal`. */
   timeoutMs?: number;
-  /** Set by the web UI's server, which reads with full rights what it shows to roles below `admin`. */
-  hidesTargetAddresses?: boolean;
   /**
    * The feature level of the caller: a version number that says which features its release of swarm-ts supports. Unset
    * if the caller is a part of this daemon.

@@ -40,6 +40,8 @@ export const resticLimits = {
   restic_lock_dead_ms: 8 * 60_000,
   /** A backup that waits for the lock of another restic process checks the lock this often. */
   restic_lock_poll_ms: 10_000,
+  /** The timeline gets one failure of a repository at most this often, since the WAL archive retries every few seconds. */
+  target_error_repeat_ms: 10 * 60_000,
   /** The key files of a folder's repository are read and opened within this time, or else left to restic. */
   restic_link_ms: 5_000,
   /** A node remembers this many opened key files. */

@@ -48,18 +48,14 @@ function createStreamHandler<Request extends object, Message extends object>(
   serve: (request: Request, call: ClusterCall, sink: StreamSink<Message>) => Promise<void>,
 ): (stream: ServerWritableStream<Request, Message>) => void {
   return (stream) => {
-    const { caller, signal, hidesTargetAddresses } = buildCallContext(stream);
+    const { caller, signal } = buildCallContext(stream);
     const closed = new AbortController(); // also aborts when this side has ended the stream
     stream.on('close', () => closed.abort());
     const sink: StreamSink<Message> = {
       write: (message) => stream.write(message),
       onDrain: (listener) => stream.once('drain', listener),
     };
-    const call = {
-      caller,
-      signal: AbortSignal.any([signal, closed.signal]),
-      hidesTargetAddresses,
-    };
+    const call = { caller, signal: AbortSignal.any([signal, closed.signal]) };
     serve(stream.request, call, sink).then(
       () => stream.end(),
       (error: unknown) => endWithError(stream, error),

@@ -2,7 +2,6 @@ import { swarmError } from '../../lib/errors.js';
 import { silentLog } from '../../lib/log.js';
 import type { ClusterApi } from '../../model/cluster-api.js';
 import { NO_SAMPLES } from '../../model/health/problem.js';
-import { withHiddenTargetAddresses } from '../access/roles/hidden-targets.js';
 import { createClusterApi } from '../control/api.js';
 import { createTestGroup } from './health.js';
 
@@ -20,5 +19,5 @@ export function apiWith(given: Pick<Options, 'store' | 'clock' | 'random'> & Par
     networkDiagnostics: { findListeners: () => Promise.resolve({ listeners: [] }) },
     group: createTestGroup(given.store),
   };
-  return withHiddenTargetAddresses(given.store, createClusterApi({ ...usual, ...given } as unknown as Options));
+  return createClusterApi({ ...usual, ...given } as unknown as Options);
 }

@@ -6,6 +6,7 @@
 import { HIDDEN } from '../../lib/hidden.js';
 import type {
   BackupPolicy,
+  BackupStatus,
   Config,
   ContainerSpec,
   Driver,
@@ -163,4 +164,15 @@ export const hideNetworkValues = (network: Network): Network => ({
   spec: { ...network.spec, labels: hideValues(network.spec.labels) },
 });
 
-export const hideVolumeValues = (volume: Volume): Volume => ({ ...volume, policy: hidePolicyValues(volume.policy) });
+/** The address of a repository begins with that of its backup target. */
+export const hideRepositoryAddresses = ({ repository, archive, ...status }: BackupStatus): BackupStatus => ({
+  ...status,
+  repository: repository && HIDDEN,
+  archive: archive && { ...archive, repository: archive.repository && HIDDEN },
+});
+
+export const hideVolumeValues = (volume: Volume): Volume => ({
+  ...volume,
+  policy: hidePolicyValues(volume.policy),
+  backup_status: hideRepositoryAddresses(volume.backup_status),
+});

@@ -74,13 +74,15 @@ export function hideDifferenceValues<Difference extends KeyChange>(
   );
 }
 
+/** The command that a user has run in a task, and a tool's error about a backup target. */
+const ADMIN_FACTS: ReadonlySet<string> = new Set(['command', 'raw_error']);
+
 /**
  * Hides what only an administrator may see in a timeline entry. `facts` are the entry's details, and `event` is its
- * form as a Docker event. Call this before the entry is formatted: the formatted text quotes the command that a user
- * has run in a task.
+ * form as a Docker event. Call this before the entry is formatted: the formatted text quotes the facts.
  */
 export function hideEntryValues<Entry extends TimelineEntry>(entry: Entry): Entry {
-  const facts = Object.fromEntries(Object.entries(entry.facts).filter(([key]) => key !== 'command'));
+  const facts = Object.fromEntries(Object.entries(entry.facts).filter(([key]) => !ADMIN_FACTS.has(key)));
   return { ...entry, facts, event: null, differences: hideDifferenceValues('view', entry.differences) };
 }
 

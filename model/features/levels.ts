@@ -9,3 +9,5 @@ export const DOCKER_SEMANTICS_LEVEL = 25;
 export const ANONYMOUS_CONTENT_LEVEL = 25;
 /** From this level on, the record of a stack's backups pins sets. */
 export const PINNED_SETS_LEVEL = 25;
+/** From this level on, every manager withholds a backup target's raw errors in the timeline from roles below `admin`. */
+export const RAW_ERRORS_LEVEL = 25;

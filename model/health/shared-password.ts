@@ -6,6 +6,7 @@
 import { parseTime } from '../../lib/clock.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { BackupTarget } from '../../proto/types.js';
+import { extractRepositoryFolder, MANAGERS_VOLUME_ID } from '../volume/repository.js';
 import { findPasswordSharingProblem } from '../volume/target-passwords.js';
 import type { HealthContext, HealthFinding, HealthView } from './problem.js';
 
@@ -32,8 +33,8 @@ export function findSharedPassword(target: BackupTarget, { view }: HealthContext
 function adviseNextStep(view: HealthView, { spec, managers_status: status }: BackupTarget): string {
   const { name, managers_schedule: schedule } = spec;
   if (schedule === '') {
-    const folder = status.repository || 'the folder _managers of the target';
-    return `Delete the old backups in ${folder}. Then run "swarm backup-target check ${name}"`;
+    const folder = extractRepositoryFolder(status.repository) || MANAGERS_VOLUME_ID;
+    return `Delete the old backups in the target's folder ${folder}. Then run "swarm backup-target check ${name}"`;
   }
   const targets = [...view.backupTargets.values()];
   const safeTarget = targets.find(

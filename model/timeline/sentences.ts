@@ -44,6 +44,7 @@ const BAD_TYPES: ReadonlySet<string> = new Set<EntryType>([
   'volume.standby_lost',
   'stack_backup.failed',
   'managers_backup.failed',
+  'backup_target.failed',
   'cluster.outage',
   'incident.opened',
   'incident.worsened',
@@ -171,6 +172,8 @@ const SENTENCES: Readonly<Record<EntryType, SentenceFormatter>> = {
   'backup_target.created': (e) => describeAction(e, 'added'),
   'backup_target.updated': (e) => describeAction(e, 'updated'),
   'backup_target.removed': (e) => describeAction(e, 'removed'),
+  'backup_target.failed': (e) =>
+    `a request to ${formatSubject(e)} failed${formatOnNode(e)}: ${getFact(e, 'raw_error') || getFact(e, 'code')}`,
   'managers_backup.succeeded': (e) => `the managers' state was backed up to ${getName(e)}`,
   'managers_backup.failed': (e) => `the backup of the managers' state to ${getName(e)} failed${formatMessage(e)}`,
 

@@ -130,6 +130,7 @@ const ACTIVITY_ENTRY_TYPES = [
   'dns_zone.published', // added, removed; the addresses of the zone's names have changed
   'dns_zone.failed', // message
   'follow.fetch_failed', // message
+  'backup_target.failed', // a note; code, raw_error: as restic, ssh or the engine has worded it
   'issuer.failed', // message; an ACME authority does not answer, or rejects the account
   'touched', // a write that only matters to clients of the Docker API
 ] as const;

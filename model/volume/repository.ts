@@ -134,6 +134,8 @@ export const formatRepositoryAddress = (address: string, name: RepositoryName): 
 /** Returns the address of a backup target, given the address of one of its repositories. */
 export const extractTargetAddress = (repository: string): string => repository.split('/').slice(0, -2).join('/');
 
+export const extractRepositoryFolder = (repository: string): string => repository.split('/').slice(-2).join('/');
+
 export const formatIndexAddress = (address: string): string => `${parseTargetAddress(address).text}/${INDEX_FOLDER}`;
 
 /**

@@ -6,7 +6,6 @@ import { readAuthorHeader, resolveAuthor } from './author.js';
 import { getAuthorizedCall, type AuthorizedCall } from './authorize.js';
 import type { Caller } from './caller.js';
 import { readFeatureLevel } from './feature-level.js';
-import { HIDE_TARGETS_HEADER } from './hidden-targets.js';
 import { asSwarmError, toStatus } from './to-status.js';
 
 export interface RpcCallContext {
@@ -17,7 +16,6 @@ export interface RpcCallContext {
   peer: string;
   /** The caller's feature level: a number that says which options its version knows. */
   featureLevel: number;
-  hidesTargetAddresses: boolean;
   /** Who requests the change, for the revision history and the audit log. "" if the caller names nobody. */
   author: string;
 }
@@ -49,7 +47,6 @@ export function buildCallContext(call: AnyCall): RpcCallContext {
     peer,
     signal: createCancelSignal(call),
     featureLevel: readFeatureLevel(call.metadata),
-    hidesTargetAddresses: call.metadata.get(HIDE_TARGETS_HEADER).length > 0,
     author: resolveAuthor(caller, readAuthorHeader(call.metadata)),
   };
 }

@@ -212,15 +212,10 @@ export const isClientClosed = (client: Client): boolean => connections.get(clien
  * history of changes. The client's methods take the same arguments as those of grpc-js. Callers must `close()` it after
  * use.
  */
-export function createLocalClient<C extends Client>(
-  service: string,
-  endpoint: string | DaemonDialer,
-  author = '',
-  headers: Readonly<Record<string, string>> = {},
-): C {
+export function createLocalClient<C extends Client>(service: string, endpoint: string | DaemonDialer, author = ''): C {
   const dialer =
     typeof endpoint === 'string' ? { addr: () => endpoint, dial: () => Promise.resolve(connect(endpoint)) } : endpoint;
-  const connection = new DaemonConnection(dialer, author, headers);
+  const connection = new DaemonConnection(dialer, author);
   // The calls of LocalNode tell the version, and let a user leave or unlock, so they go to any daemon.
   if (service === 'Control') connection.checkDaemon = (session) => checkDaemonVersion(connection, session);
   const methods = Object.entries(getServiceMethods(service)).map(

@@ -43,9 +43,8 @@ export class DaemonConnection {
   /** Runs before the first call on each session. If it rejects, the calls fail with that cause, and are not sent. */
   checkDaemon: ((session: ClientHttp2Session) => Promise<void>) | undefined;
 
-  constructor(dialer: DaemonDialer, author: string, headers: Readonly<Record<string, string>>) {
+  constructor(dialer: DaemonDialer, author: string) {
     this.headers = {
-      ...headers,
       [FEATURE_LEVEL_HEADER]: String(FEATURE_LEVEL),
       [AUTHOR_KEY]: encodeAuthorHeader(author),
     };

@@ -75,8 +75,4 @@ export interface WebUiBackend {
 }
 
 /** Returns the options of a call whose response all tabs share, whatever their roles are. */
-export const createSharedCall = (signal: AbortSignal): ClusterCall => ({
-  caller: { kind: 'local' },
-  hidesTargetAddresses: true,
-  signal,
-});
+export const createSharedCall = (signal: AbortSignal): ClusterCall => ({ caller: { kind: 'local' }, signal });

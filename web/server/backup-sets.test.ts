@@ -79,13 +79,13 @@ async function withSet(
   return { world, begun, tab: await pageOn(t, world, { ...apiOf(world), restoreStack })() };
 }
 
-test('backup sets: a stack shows its policy, problems and copies, and only an admin sees addresses', async (t) => {
+test('backup sets: a stack shows its policy, problems and copies', async (t) => {
   const status = { last_good_at: SET.time, last_snapshot: 'a1', last_bytes: 7, failure: 'it is full' };
   const world = await shopWith(
     {
       id: 'shop',
       status,
-      history: [{ id: 'b', set: SET, state: 'succeeded', suspect: true, warnings: ['sftp:ana@far:/x is full'] }],
+      history: [{ id: 'b', set: SET, state: 'succeeded', suspect: true, warnings: ['vault is full'] }],
     },
     { id: 'shop-rehearsal', operation: { id: 't', kind: 'test', set: SET, phase: 'removing', state: 'succeeded' } },
     { id: 'blog', operation: { id: 'other', set: {} } },
@@ -101,7 +101,7 @@ test('backup sets: a stack shows its policy, problems and copies, and only an ad
   assert.deepEqual(shop.lastGood, { id: 'a1', time: SET.time, bytes: 7 });
   assert.match(shop.policy.nextAt, /T03:00:00/);
   assert.equal(shop.problemCount, 1);
-  assert.match(JSON.stringify(history), /\(target vault\) is full/);
+  assert.match(JSON.stringify(history), /vault is full/);
   assert.deepEqual(
     [...underWay, ...history].map(({ stack, state, isCancellable }) => [stack, state, isCancellable]),
     [
@@ -111,7 +111,6 @@ test('backup sets: a stack shows its policy, problems and copies, and only an ad
   );
   const all = await (await open()).ask('sets.status', { stack: '' });
   assert.equal(all.underWay.length, 2);
-  assert.match(JSON.stringify(all.history), /ana@far/);
 });
 
 test('backup sets: the newest comes first, and those of other clusters are marked', async (t) => {

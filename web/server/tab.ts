@@ -115,7 +115,7 @@ export class TabConnection {
       // values that the user may not see. That way it can compare the real values first, and still show which hidden
       // value has changed. Other handlers call the manager with the user's own rights.
       const caller: Caller = handler.role === 'view' ? { kind: 'local' } : { kind: 'user', holder: user };
-      const call = { caller, signal, author: user.name, hidesTargetAddresses: user.role !== 'admin' };
+      const call = { caller, signal, author: user.name };
       await handler.serve(
         parseInput(handler.request, request),
         { ...this.#context, call },

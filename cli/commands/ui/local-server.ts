@@ -4,7 +4,6 @@ import { createLog } from '../../../lib/log.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { buildSignInLink } from '../../../model/access/web-ui-address.js';
 import { LocalSignInRegistry, type Invitee } from '../../../web/server/access/local-sign-ins.js';
-import { HIDE_TARGETS_HEADER } from '../../../proto/rpc/hidden-targets.js';
 import { StaticFiles } from '../../../web/server/http/files.js';
 import { WebUiListener } from '../../../web/server/http/listener.js';
 import { LOOPBACK } from '../../../web/server/http/guards.js';
@@ -32,10 +31,7 @@ export async function serveLocally(
   // Discard the client's notices about slow calls, which would fill the terminal. The web UI itself shows when the
   // daemon is slow.
   const quietIo = { ...io, err: () => undefined };
-  // The managers see only this user's rights, and not the role of the sign-ins.
-  const cluster = createClusterClient(
-    connectControl(endpoint, quietIo, role === 'admin' ? {} : { [HIDE_TARGETS_HEADER]: '1' }),
-  );
+  const cluster = createClusterClient(connectControl(endpoint, quietIo));
   const docker = createDockerClient(endpoint, { keepAlive: false });
   const log = createLog('error', { write: (line) => io.err(line) });
   const signIns = new LocalSignInRegistry(io);

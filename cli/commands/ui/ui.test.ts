@@ -3,10 +3,9 @@ import { EventEmitter, once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
 import type { PassThrough } from 'node:stream';
 import test, { type TestContext } from 'node:test';
-import { ResticContainer } from '../../../agent/backups/restic-container.js';
 import { SystemClock } from '../../../lib/clock.js';
 import { SystemRandom } from '../../../lib/random.js';
-import { Host, unary } from '../../../node/testing/hosts.js';
+import { Host } from '../../../node/testing/hosts.js';
 import { closed, Visitor } from '../../../web/server/testing/visitor.js';
 import type { Io } from '../../app.js';
 import { FakeSwarm } from '../../testing/fake-swarm.js';
@@ -44,12 +43,6 @@ test('ui: it prints only links, one more for Enter, and serves until Ctrl-C alth
   await visitor.signIn(await next);
   const tab = await visitor.openTab(await visitor.signIn(first));
   await assert.rejects(tab.ask('access', {}), { code: 'PAGE_ROLE_REFUSED' });
-  // Only restic could test the target.
-  t.mock.method(ResticContainer, 'use', () => Promise.resolve({ warnings: [] }), { times: 1 });
-  await unary(host.control, 'CreateBackupTarget', {
-    spec: { name: 'nas', address: '/hideout', credentials: { password: 'key' } },
-  });
-  await assert.rejects(tab.ask('volume', { name: 'in /hideout' }), /in \(target nas\)/);
 
   fake.interrupt();
   const { code, err } = await running;

@@ -76,9 +76,9 @@ test('data upgrade: volumes of 0.8.2 get marks while their tasks run, and its ba
     await hasBackup('managers');
     assert.match(await status(), /"swarm backup-target update --managers-schedule '' vault"/);
     await cluster.swarm('backup-target', 'update', '--managers-schedule', '', 'vault');
-    const [, left = ''] = /Delete the old backups in (\S+)\. Then run/.exec(await status()) ?? [];
-    assert.equal(left, join(dirname(password), id, '_managers'));
-    await lab.must('h1', ['rm', '-r', left]);
+    const [, left = ''] = /Delete the old backups in the target's folder (\S+)\. Then run/.exec(await status()) ?? [];
+    assert.equal(left, join(id, '_managers'));
+    await lab.must('h1', ['rm', '-r', join(dirname(password), left)]);
     await db.follow(await status(), 'backup-target check');
     assert.doesNotMatch(await status(), /managers' backups/);
     assert.match(await cluster.swarm('volume', 'backups', '--target', 'vault'), /shop_db/);

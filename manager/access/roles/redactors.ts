@@ -8,6 +8,7 @@ import { mapLazyList } from '../../../lib/listing.js';
 import { createHistoryHider } from '../../../model/access/hidden-history.js';
 import {
   hideNetworkValues,
+  hideRepositoryAddresses,
   hideSecretOrConfigValues,
   hideServiceValues,
   hideTaskValues,
@@ -161,9 +162,11 @@ export const RESPONSE_REDACTORS: {
   getHealth: unchanged,
   listSilences: unchanged,
 
-  listBackups: unchanged,
+  listBackups: ({ repositories }) => ({ repositories: repositories.map((item) => ({ ...item, address: HIDDEN })) }),
   listBackupSets: unchanged,
-  listStackBackups: unchanged,
+  listStackBackups: ({ stacks }) => ({
+    stacks: stacks.map((item) => ({ ...item, status: hideRepositoryAddresses(item.status) })),
+  }),
   listVolumes: ({ volumes }) => ({ volumes: volumes.map(hideVolumeValues) }),
   getVolume: hideVolumeValues,
   measureVolumes: unchanged,

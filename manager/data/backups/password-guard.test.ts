@@ -151,7 +151,7 @@ test('passwords: after an upgrade, a shared target keeps working, and the advice
   assert.match(reported(world), /^[^\n]*"swarm backup-target update --managers-schedule '' vault"$/);
   await update(world, 'vault', { managers_schedule: '' });
   assert.match((await check(world, 'vault')).warnings.join(), /still in \/backups\/c\/_managers/);
-  assert.match(reported(world), /Delete the old backups in \/backups\/c\/_managers.*target check vault"$/);
+  assert.match(reported(world), /Delete the old backups in the target's folder c\/_managers.*target check vault"$/);
   world.nodes.repositories.delete('c/_managers');
   world.nodes.deleted.add('c/_managers');
   await check(world, 'vault');

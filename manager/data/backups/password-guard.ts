@@ -31,7 +31,7 @@ export const withPasswordGuard =
     return callNode(nodeId, name, request, options);
   };
 
-const findRequestTarget = (request: NodeCallRequest<NodeCallName>): BackupTargetSpec | undefined =>
+export const findRequestTarget = (request: NodeCallRequest<NodeCallName>): BackupTargetSpec | undefined =>
   'repository' in request ? request.repository.target : 'target' in request ? request.target : undefined;
 
 /**

@@ -6,7 +6,6 @@
 import { formatRfc3339, type Millis } from '../../../../lib/clock.js';
 import { truncateToBytes } from '../../../../lib/truncate.js';
 import { limits } from '../../../../lib/limits.js';
-import { hideTargetAddresses } from '../../../../model/access/hidden-targets.js';
 import type { TimelineEntry } from '../../../../model/timeline/types.js';
 import type { TimelineEntryInput } from '../../../../proto/gen/swarm/v1/TimelineEntry.js';
 import { MIGRATION_ORIGIN } from '../../../store/origin.js';
@@ -53,24 +52,12 @@ export function deriveCommitEntries(
   return inputs.map((input, indexInCommit) =>
     makeTimelineEntry({
       ...input,
-      facts: withoutTargetAddresses(input.facts ?? {}, view),
       key: buildEntryKey(position, indexInCommit),
       time: input.time || time,
       author: input.author || (origin?.author ?? ''),
       loop: origin?.loop ?? '',
     }),
   );
-}
-
-/**
- * An entry outlives the address of a backup target, which responses could then no longer hide. The command that a user
- * has run stays exact.
- */
-function withoutTargetAddresses(
-  { command, ...facts }: Record<string, string>,
-  view: StoreView,
-): Record<string, string> {
-  return { ...hideTargetAddresses(facts, view.backupTargets.values()), ...(command !== undefined && { command }) };
 }
 
 /**
