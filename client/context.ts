@@ -14,7 +14,7 @@ import type { ObjectKind, PlanStep } from '../stackfiles/plan/operations.js';
 /** The methods of `ClusterApi` that a deploy calls. */
 export type DeployMethod =
   | WarningRuleMethod
-  | `list${'Secrets' | 'Configs' | 'StackRevisions' | 'BackupSets'}`
+  | `list${'Secrets' | 'Configs' | 'StackRevisions' | 'BackupSets' | 'StackBackups'}`
   | `get${'Service' | 'RevisionNeeds' | 'StackDefinition'}`
   | `${'create' | 'update' | 'remove'}${'Service' | 'Secret' | 'Config'}`
   | `${'list' | 'set'}StackVariables`

@@ -7,6 +7,7 @@
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { formatDockerBytes, formatHumanDuration } from '../../lib/human.js';
 import { listMissingNames, isPartialSet } from '../../model/stack/partial-set.js';
+import { describePin } from '../../model/stack/pinned-sets.js';
 import { truncateToSecond } from '../../model/volume/spans.js';
 import type { RestoreStackResponse } from '../../proto/gen/swarm/v1/RestoreStackResponse.js';
 import type { BackupSet } from '../../proto/types.js';
@@ -37,6 +38,12 @@ export function renderBackupSets(
       header: 'MISSING',
       value: (set) => listMissingNames(set).join(','),
       extra: !backupSets.some(isPartialSet),
+    },
+    {
+      key: 'Pinned',
+      header: 'PINNED',
+      value: ({ pin }) => (pin ? describePin(pin) : ''),
+      extra: !backupSets.some(({ pin }) => pin),
     },
     {
       key: 'Cluster',

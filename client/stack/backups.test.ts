@@ -10,7 +10,7 @@ import { makeCluster, makeService } from '../../proto/objects.js';
 import { makeBackupSet } from '../../proto/stack-backup-objects.js';
 import { convertProject } from '../../stackfiles/convert/convert.js';
 import { loadFiles } from '../../stackfiles/testing/files.js';
-import { findOtherClusterBackups, withFeasibleBackups } from './backups.js';
+import { findEarlierBackups, withFeasibleBackups } from './backups.js';
 
 function specsOf(volume = '') {
   const db = '{image: "postgres:18", volumes: ["db:/var/lib/postgresql"]}';
@@ -19,20 +19,27 @@ function specsOf(volume = '') {
 }
 const request = { stack: 'shop', wanted: specsOf() };
 const contextWith = (listBackupSets: ClusterApi['listBackupSets'], exec_off = false) => ({
-  cluster: { listBackupSets, getCluster: () => Promise.resolve(makeCluster({ id: 'own', spec: { exec_off } })) },
+  cluster: {
+    listBackupSets,
+    listStackBackups: () => Promise.resolve({ stacks: [] }),
+    getCluster: () => Promise.resolve(makeCluster({ id: 'own', spec: { exec_off } })),
+  },
   call: localCall(),
   clock: new SimClock(),
   random: new SeededRandom(1),
 });
 const setOf = (cluster_id: string) => () =>
-  Promise.resolve({ sets: [makeBackupSet({ cluster_id, time: '2026-01-02T03:00:00.000Z' })], warnings: [] });
+  Promise.resolve({
+    sets: [makeBackupSet({ stack: 'shop', target: 'vault', cluster_id, time: '2026-01-02T03:00:00.000Z' })],
+    warnings: [],
+  });
 
 test("only a first deploy looks for backups, and finds only another cluster's sets", async () => {
-  const { found } = await findOtherClusterBackups(contextWith(setOf('lost')), request, []);
+  const { found } = await findEarlierBackups(contextWith(setOf('lost')), request, []);
   assert.match(found, /another cluster \(lost\).*2026-01-02.*"swarm stack restore shop"/);
-  assert.deepEqual(await findOtherClusterBackups(contextWith(setOf('own')), request, []), { found: '', warnings: [] });
+  assert.deepEqual(await findEarlierBackups(contextWith(setOf('own')), request, []), { found: '', warnings: [] });
   const stored = request.wanted.services.map((spec) => makeService({ spec }));
-  assert.deepEqual(await findOtherClusterBackups(contextWith(setOf('lost')), request, stored), {
+  assert.deepEqual(await findEarlierBackups(contextWith(setOf('lost')), request, stored), {
     found: '',
     warnings: [],
   });
@@ -40,10 +47,11 @@ test("only a first deploy looks for backups, and finds only another cluster's se
 
 test('a target that fails or hangs is only a warning', async () => {
   const failing = contextWith(() => Promise.reject(swarmError('USAGE', { why: 'refused' })));
-  assert.match((await findOtherClusterBackups(failing, request, [])).warnings.join(), /^cannot tell .*refused/);
+  assert.match((await findEarlierBackups(failing, request, [])).warnings.join(), /^cannot tell .*refused/);
   let signal: AbortSignal | undefined;
   const hanging = contextWith((_, call) => new Promise(() => (signal = call.signal)));
-  const warned = findOtherClusterBackups(hanging, request, []);
+  const warned = findEarlierBackups(hanging, request, []);
+  await hanging.clock.advance(0);
   await hanging.clock.advance(limits.set_first_deploy_wait_ms);
   assert.match((await warned).warnings.join(), /has not answered/);
   assert.ok(signal?.aborted);

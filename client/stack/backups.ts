@@ -11,6 +11,7 @@ import { shellQuote } from '../../lib/shell-quote.js';
 import { resolvesWithin } from '../../lib/timeout.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { isCoveredByStackBackup } from '../../model/stack/backup.js';
+import { formatPinExpiry, listPins } from '../../model/stack/pinned-sets.js';
 import {
   formatSealedVariableAdvice,
   describeSealedVariables,
@@ -21,7 +22,7 @@ import { truncateToSecond } from '../../model/volume/spans.js';
 import { createWarning, type Warning } from '../../model/warnings/warning.js';
 import { makeVolumePolicy } from '../../proto/blank.js';
 import { makeServiceSpec } from '../../proto/objects.js';
-import type { Service } from '../../proto/types.js';
+import type { BackupSet, Service } from '../../proto/types.js';
 import type { StackSpecs } from '../../stackfiles/stack-specs.js';
 import type { DeployContext } from '../context.js';
 
@@ -71,40 +72,60 @@ export function checkDatabasesRecognized(stack: string, wanted: StackSpecs, exis
   }
 }
 
-/**
- * On a stack's first deploy, describes the backups of the whole stack ("backup sets") that its target has from another
- * cluster. After the loss of a cluster, a deploy is the obvious step, but the stack would start with empty data.
- */
-export async function findOtherClusterBackups(
-  { cluster, call, clock }: DeployContext<'getCluster' | 'listBackupSets'>,
+type BackupContext = DeployContext<'getCluster' | 'listBackupSets' | 'listStackBackups'>;
+
+/** `found` needs the user's consent. */
+interface EarlierBackups {
+  found: string;
+  warnings: Warning[];
+}
+
+/** On a stack's first deploy, describes the backup sets of an earlier stack of that name. */
+export async function findEarlierBackups(
+  context: BackupContext,
   { stack, wanted }: { stack: string; wanted: StackSpecs },
   existing: readonly Service[],
-): Promise<{ found: string; warnings: Warning[] }> {
-  const target = wanted.services[0]?.stack_backup?.target;
-  if (!target || existing.some(({ spec }) => spec.labels[STACK_LABEL] === stack)) return { found: '', warnings: [] };
+): Promise<EarlierBackups> {
+  const { cluster, call, clock } = context;
+  if (existing.some(({ spec }) => spec.labels[STACK_LABEL] === stack)) return { found: '', warnings: [] };
+  const target = wanted.services[0]?.stack_backup?.target ?? '';
   const describeUnknown = (reason: string): Warning =>
     createWarning(
       'earlier_backups_unknown',
-      `cannot tell whether the target ${target} has earlier backups of ${stack}: ${reason}`,
+      `cannot tell whether ${target ? `the target ${target}` : 'the swarm'} has earlier backups of ${stack}: ${reason}`,
     );
   const controller = new AbortController();
   const timeoutMs = limits.set_first_deploy_wait_ms;
   const shortCall = { ...call, timeoutMs, signal: AbortSignal.any([call.signal, controller.signal]) };
   try {
+    const record = (await cluster.listStackBackups({}, call)).stacks.find(({ id }) => id === stack);
+    const lastSet = listPins(record, clock.now()).findLast(({ cause }) => cause === 'removal')?.set;
+    if (target === '' && lastSet === undefined) return { found: '', warnings: [] };
     const responses = Promise.all([cluster.listBackupSets({ stack, target }, shortCall), cluster.getCluster({}, call)]);
     if (!(await resolvesWithin(clock, timeoutMs, Promise.allSettled([responses]))))
       return { found: '', warnings: [describeUnknown(`it has not answered within ${formatSpan(timeoutMs)}`)] };
-    const [{ sets: stackBackups, warnings }, { id }] = await responses;
-    const latest = stackBackups.at(-1);
-    if (!latest || latest.cluster_id === id) return { found: '', warnings: warnings.map(describeUnknown) };
-    const found =
-      `the target ${target} has backups of ${stack} from another cluster (${latest.cluster_id}), the last from ${truncateToSecond(latest.time)}. ` +
-      `A deploy starts without their data. To bring it back, use "swarm stack restore ${shellQuote(stack)}"`;
-    return { found, warnings: [] };
+    const [{ sets, warnings }, { id }] = await responses;
+    const latest = sets.at(-1);
+    if (target !== '' && latest && latest.cluster_id !== id) return { found: describeForeignSet(latest), warnings: [] };
+    const left = sets.filter((set) => set.id === lastSet && !set.is_unreachable).flatMap(describeLeftSet);
+    return { found: '', warnings: [...left, ...warnings.map(describeUnknown)] };
   } catch (error) {
     if (error instanceof SwarmError) return { found: '', warnings: [describeUnknown(error.message)] };
     throw error;
   } finally {
     controller.abort();
   }
+}
+
+/** After the loss of a cluster, a deploy is the obvious step, but the stack would start with empty data. */
+const describeForeignSet = ({ stack, target, cluster_id, time }: BackupSet): string =>
+  `the target ${target} has backups of ${stack} from another cluster (${cluster_id}), the last from ${truncateToSecond(time)}. ` +
+  `A deploy starts without their data. To bring it back, use "swarm stack restore ${shellQuote(stack)}"`;
+
+function describeLeftSet({ id, stack, time, pin }: BackupSet): Warning[] {
+  if (!pin) return [];
+  const text =
+    `the removed stack ${stack} has left the backup set ${id} of ${truncateToSecond(time)}, which stays until ${formatPinExpiry(pin)}. ` +
+    `To return to its data, use "swarm stack restore --set ${id} ${shellQuote(stack)}"`;
+  return [createWarning('set_of_removed_stack', text)];
 }

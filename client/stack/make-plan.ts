@@ -25,7 +25,7 @@ import type { ProjectFiles } from '../../stackfiles/project-files/resolve.js';
 import type { StackSpecs } from '../../stackfiles/stack-specs.js';
 import type { LocalValue } from '../../stackfiles/variables/local-values.js';
 import type { VariableMention } from '../../stackfiles/variables/uses.js';
-import { checkDatabasesRecognized, findOtherClusterBackups, withFeasibleBackups } from './backups.js';
+import { checkDatabasesRecognized, findEarlierBackups, withFeasibleBackups } from './backups.js';
 import type { DeployContext, DeployReporter } from '../context.js';
 import { listEnvFileWarnings } from './env-file-syntax.js';
 import { hasOtherImageThanFile, listKeptImageWarnings, listUnstoredFileWarnings } from './file-warnings.js';
@@ -124,7 +124,7 @@ export async function planDeploy(
     hasPayloads ? fetchRevisionPayloadIds(context) : [],
     resolveImages(context, request, services, report),
     findFailedMigrations(context, stack, services),
-    findOtherClusterBackups(context, request, services),
+    findEarlierBackups(context, request, services),
   ]);
   const input = {
     stack,

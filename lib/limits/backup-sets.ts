@@ -5,6 +5,8 @@
 export const backupSetLimits = {
   /** The interval of default backups, and so what a lost host costs. It divides an hour. */
   default_backup_minutes: 15,
+  /** Data may be in a volume although no task has written it, as after `volume cp`. Its sets begin after this time. */
+  unwritten_volume_ms: 2 * 3600_000,
   /** A mistake is often noticed late. For this long, default backups keep each set, and then one of each hour. */
   undo_each_set_ms: 3 * 3600_000,
   undo_hourly_ms: 24 * 3600_000,

@@ -8,7 +8,7 @@ import { isSetReachable, type HeldRepositoryView } from '../volume/held.js';
 
 type UpgradeSetRecord = Pick<StackBackup, 'upgrade_sets'>;
 
-export const listRetainedUpgradeSets = (record: UpgradeSetRecord | undefined, now: Millis): AppUpgradeSet[] =>
+const listRetainedUpgradeSets = (record: UpgradeSetRecord | undefined, now: Millis): AppUpgradeSet[] =>
   (record?.upgrade_sets ?? []).filter(({ time }) => now < parseTime(time) + limits.set_pinned_ms);
 
 /**

@@ -35,4 +35,5 @@ export const FEATURES: readonly Feature[] = [
   },
   { name: 'copies of a volume by default', level: 25, indicators: ['Service.separate_volumes'] },
   { name: 'pinned backup sets', level: 25, indicators: ['StackBackup.pins'] },
+  { name: 'alerts about a first backup set', level: 25, indicators: ['StackBackup.unsaved_since'] },
 ];

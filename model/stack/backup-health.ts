@@ -21,7 +21,7 @@ import { findStackBackupPolicy } from './backup.js';
  * also not overdue during a restore. `id` is the stack's name.
  */
 export function listStackBackupProblems(
-  { id, created_at, status, operation, history, partial_set: partial }: StackBackup,
+  { id, created_at, unsaved_since, status, operation, history, partial_set: partial }: StackBackup,
   services: readonly Service[],
   now: Millis,
   cluster: Cluster | undefined,
@@ -36,9 +36,18 @@ export function listStackBackupProblems(
   const timing = { schedule: isScheduleActive ? policy.schedule : '', activity };
   // A partial set is a problem of its own, and shows that the schedule is kept.
   const freshness = partial ? { ...status, last_good_at: partial.time } : status;
-  const problems: BackupProblem[] = listBackupStatusProblems(freshness, timing, now).map((problem) => ({
+  const isNew = isBuiltIn(policy) && now < parseTime(unsaved_since || created_at) + limits.default_backup_grace_ms;
+  const found = listBackupStatusProblems(freshness, timing, now);
+  // Each turn counts anew, so sets that never end, or always give way, are not overdue by the schedule.
+  const lacksFirstSet = isBuiltIn(policy) && unsaved_since !== '' && freshness.last_good_at === '' && !status.suspect;
+  if (lacksFirstSet && !isNew && found.length === 0) {
+    const cause = history.findLast(({ kind }) => kind === 'backup')?.message;
+    const text = `its data has had no backup since ${truncateToSecond(unsaved_since)}`;
+    found.push({ kind: 'overdue', text: cause ? `${text}. The last attempt has ended: ${cause}` : text });
+  }
+  const problems: BackupProblem[] = found.map((problem) => ({
     ...problem,
-    ...(isBuiltIn(policy) && now < parseTime(created_at) + limits.default_backup_grace_ms && { isTransient: true }),
+    ...(isNew && { isTransient: true }),
     advice: `Remove the cause, and use "swarm stack backup ${stack}"`,
   }));
   if (partial && !(partial.missing_volumes.length > 0 && partial.missing_volumes.every(({ is_skipped }) => is_skipped)))

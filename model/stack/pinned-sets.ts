@@ -2,6 +2,7 @@
 import { formatRfc3339, parseTime, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import type { SetPin, StackBackup } from '../../proto/types.js';
+import { truncateToSecond } from '../volume/spans.js';
 
 type PinRecord = Pick<StackBackup, 'pins' | 'upgrade_sets'>;
 
@@ -35,3 +36,14 @@ export function addPin(pins: readonly SetPin[], pin: Omit<SetPin, 'since'>, now:
     ...[...alike, { ...pin, since: formatRfc3339(now) }].slice(-limits.set_pins_max),
   ];
 }
+
+const PIN_CAUSES: Record<SetPin['cause'], string> = {
+  request: 'requested',
+  upgrade: 'before an upgrade',
+  removal: 'before the removal',
+};
+
+export const formatPinExpiry = (pin: SetPin): string => truncateToSecond(formatRfc3339(getPinExpiry(pin)));
+
+/** Returns for example "requested, until 2027-01-24T08:00:00Z". */
+export const describePin = (pin: SetPin): string => `${PIN_CAUSES[pin.cause]}, until ${formatPinExpiry(pin)}`;

@@ -100,6 +100,8 @@ export const WARNING_REASONS = {
     dump_without_ready_check: 'A restore may not know when to load a dump. It then fails, and the backup stays.',
     members_dumped_apart: 'Members that look like a cluster are dumped one by one. Each dump is whole in itself.',
     earlier_backups_unknown: 'The target has not said whether it has earlier backups. A deploy deletes none.',
+    set_of_removed_stack:
+      'A removed stack of this name has left a backup set. The deploy keeps it for its promised days.',
   },
   'Deploys and rollbacks': {
     services_stopped: 'A deploy does not start what a user has stopped. The changes are stored.',

@@ -420,7 +420,7 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "BackupRepository": () => ({ backups: [], spans: [], cluster_id: "", volume_id: "", address: "", err: "" }),
   "RestorableSpan": () => ({ from: "", until: "" }),
   "BackupSnapshot": () => ({ id: "", time: "", kind: "", bytes: 0, node: "", suspect: false }),
-  "StackBackup": () => ({ history: [], ancestors: [], upgrade_sets: [], pins: [], fork_times: {}, reverted_images: {}, id: "", version: null, created_at: "", updated_at: "", status: null, operation: null, partial_set: null }),
+  "StackBackup": () => ({ history: [], ancestors: [], upgrade_sets: [], pins: [], fork_times: {}, reverted_images: {}, id: "", version: null, created_at: "", updated_at: "", status: null, operation: null, partial_set: null, unsaved_since: "" }),
   "SetPin": () => ({ set: "", cause: "request", since: "" }),
   "StackOperation": () => ({ warnings: [], volumes: [], services: [], kept_sets: [], id: "", kind: "backup", state: "running", phase: "preparing", requested_at: "", ended_at: "", automatic: false, author: "", message: "", progress: null, paused: 0, accept: false, suspect: false, set: null, allow_egress: false, cancelled: false, drop_constraints: false, variables: null, precedes_upgrade: false, rehearsal: null, data_only: null }),
   "DataSelection": () => ({ volumes: [] }),

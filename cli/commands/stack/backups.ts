@@ -9,7 +9,6 @@ import { formatCount } from '../../../lib/format.js';
 import { formatDockerBytes } from '../../../lib/human.js';
 import { limits } from '../../../lib/limits.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
-import { listRetainedUpgradeSets } from '../../../model/app-upgrade/sets.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { listStackBackupProblems } from '../../../model/stack/backup-health.js';
 import { validateStackName } from '../../../model/stack/name.js';
@@ -136,9 +135,6 @@ async function describeBackupStatus(app: App, stack: string): Promise<string[]> 
         ...(dailyUpload === undefined
           ? []
           : [`${id}: the backups of its volumes upload ${formatDockerBytes(dailyUpload)} a day`]),
-        ...listRetainedUpgradeSets(record, io.clock.now()).map(
-          (set) => `${id}: the set ${set.id} is from before an app upgrade, and outlives "keep"`,
-        ),
         ...listStackBackupProblems(record, stackServices, io.clock.now(), settings).map((problem) =>
           formatWarning(createWarning('set_problem', `${id}: ${formatBackupProblem(problem)}`)),
         ),

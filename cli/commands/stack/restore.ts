@@ -76,6 +76,7 @@ ${TIMES_HELP}
 
 Examples:
   swarm stack restore shop
+  swarm stack restore --at "1 hour ago" shop
   swarm stack restore --at "yesterday 14:05" --dry-run shop
   swarm stack restore --as copy shop
   swarm stack restore --into staging --volume uploads shop`,

@@ -42,7 +42,7 @@ export const addCommand: AddCommand = (command, app) => {
 Removes a stack's services, secrets, configs and networks. Volumes stay. Each service stops before the services that it depends on.
 For ${limits.removal_kept_hours} hours, "swarm stack rollback" brings the stack back. --purge and --volumes need the role admin, ask on a
 terminal, and also work for a stack that is removed already. External volumes, those of other stacks, and backups in a target always
-stay. Default backups stay for ${KEPT_DAYS}.
+stay. Default backups stay for ${KEPT_DAYS}, or while they have a pinned set.
 
 Examples:
   swarm stack rm --detach=false shop
@@ -147,7 +147,7 @@ async function describeRemainingBackups(app: App, stack: string, volumeNames: re
   if (held.length === 0) return [];
   const names = formatShortList([...new Set(held.map(formatRecordName))]);
   return [
-    `The default backups of ${names} stay on the nodes for ${KEPT_DAYS}, and are then deleted. ` +
+    `The default backups of ${names} stay on the nodes for ${KEPT_DAYS}, or while they have a pinned set, and are then deleted. ` +
       `To delete them sooner: swarm stack backups --delete ${shellQuote(stack)}`,
   ];
 }

@@ -35,6 +35,26 @@ test('a stack costs nothing until its first write, and then gets a set on anothe
   assert.deepEqual(world.sets.serving(), ['app:1 first']);
 });
 
+test('a database in an anonymous volume gets its first set at once', async () => {
+  const world = await DefaultWorld.open();
+  world.nodes.data.set('h1:shop_a', 'rows');
+  const anonymous = { service: 'shop_a', slot: 1, target: '/data' };
+  await world.cluster.change({
+    action: 'update',
+    kind: 'volume',
+    object: { ...world.cluster.volume('shop_a'), anonymous },
+  });
+  await world.pass(3 * MINUTE);
+  assert.deepEqual(world.copies(), { h2: ['rows'] });
+});
+
+test('data that no task is known to have written gets a set too', async () => {
+  const world = await DefaultWorld.open();
+  world.nodes.data.set('h1:shop_a', 'copied');
+  await world.pass(2 * HOUR + 2 * MINUTE);
+  assert.deepEqual([world.copies(), world.problems()], [{ h2: ['copied'] }, []]);
+});
+
 test('changed data is stored each quarter of an hour, and unchanged data only counts as newer', async () => {
   const world = await DefaultWorld.withSet();
   await world.turns('second', 'third');

@@ -1,5 +1,6 @@
 /** What the schedule of default backups has beyond any other. Pure. */
 import { MINUTE, parseTime, type Millis } from '../../../lib/clock.js';
+import { limits } from '../../../lib/limits.js';
 import { hasChanged, listUses, type DataUse } from '../../../model/dataset/use.js';
 import { isHostFolder, resolveDevice } from '../../../model/directories/directory.js';
 import { isWithin } from '../../../model/host-paths/binds.js';
@@ -17,14 +18,22 @@ import { listBackupSetVolumes } from './contents.js';
 /** Lets a database finish its first start, and a move or a restore settle. */
 const EXTRA_SET_DELAY: Millis = MINUTE;
 
-/** Whether a task has changed a file that the stack's sets would have. Until then, the stack costs nothing. */
-export function hasWrittenData(view: StoreView, stack: string): boolean {
+/**
+ * Returns when the stack's schedule begins, which is at once if it is known to have data. Until then, the stack costs
+ * nothing. Returns Infinity if its sets would have no volume with data.
+ */
+export function computeScheduleStart(view: StoreView, stack: string): Millis {
   const changed = listUses(view.datasets.byStack(stack)).filter(hasChanged);
-  if (changed.length === 0 && !view.stackBackups.get(stack)) return false;
-  return listBackupSetVolumes(view, stack).some(
-    ({ backup_status: status, ...record }) =>
-      hasTaskData(record) &&
-      (status.last_good_at !== '' || status.restored !== null || changed.some((use) => isUseOfRecord(use, record))),
+  // An anonymous volume has no dataset, and gets its record with its first data.
+  const isWritten = ({ backup_status: status, ...record }: Volume): boolean =>
+    record.anonymous !== null ||
+    status.last_good_at !== '' ||
+    status.restored !== null ||
+    changed.some((use) => isUseOfRecord(use, record));
+  return Math.min(
+    ...listBackupSetVolumes(view, stack)
+      .filter(hasTaskData)
+      .map((volume) => (isWritten(volume) ? -Infinity : parseTime(volume.created_at) + limits.unwritten_volume_ms)),
   );
 }
 

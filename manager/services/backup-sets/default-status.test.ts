@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test, { before } from 'node:test';
-import { formatRfc3339, MINUTE } from '../../../lib/clock.js';
+import { formatRfc3339, MINUTE, SECOND } from '../../../lib/clock.js';
 import { describeDataAtRisk } from '../../../lib/data-at-risk-text.js';
 import { swarmError } from '../../../lib/errors.js';
 import { makeBackupTarget, makeNode } from '../../../proto/objects.js';
@@ -103,4 +103,24 @@ test('status: a cause that leaves data out is named once, with its cure', async 
 test('status: a stack that has opted out is no risk', async () => {
   const world = await DefaultWorld.withSet({ a: 'h1' }, { backup_opt_out: { stack: true } });
   assert.deepEqual(readStatus(world), { costs: 'everything (no backup): shop_a', risks: '', advice: '' });
+});
+
+test('status: a first set that does not come is a problem after half an hour', async () => {
+  const world = await DefaultWorld.open();
+  await world.write('first');
+  const { clock } = world.cluster;
+  const cancelSetsUntil = async (end: number): Promise<void> => {
+    while (clock.now() < end) {
+      if (world.sets.record()?.operation) await world.sets.answer(world.sets.api.cancel('shop'));
+      await world.pass(10 * SECOND);
+    }
+  };
+  world.nodes.before = (name) => (name === 'backup-store' ? MINUTE : undefined);
+  await cancelSetsUntil(clock.now() + 25 * MINUTE);
+  assert.deepEqual(world.problems(), []);
+  await cancelSetsUntil(clock.now() + 10 * MINUTE);
+  assert.deepEqual(world.problems(), ['overdue']);
+  world.nodes.before = () => undefined;
+  await world.pass(16 * MINUTE);
+  assert.deepEqual(world.problems(), []);
 });

@@ -1,5 +1,8 @@
+// Tier: promises
 import assert from 'node:assert/strict';
 import test, { before } from 'node:test';
+import { findEarlierBackups } from '../../../client/stack/backups.js';
+import { localCall } from '../../../manager/testing/timeline.js';
 import { DAY, formatRfc3339, HOUR, MINUTE, parseTime, type Millis } from '../../../lib/clock.js';
 import { makeBackupSet } from '../../../proto/stack-backup-objects.js';
 import type { BackupSet } from '../../../proto/types.js';
@@ -15,6 +18,19 @@ async function restore(world: DefaultWorld, choice: { at: string } | { set: stri
   await world.sets.beginRestore({ ...choice, accept_older_data: true });
   assert.match(await world.sets.result(), /^succeeded/);
   return world.sets.serving();
+}
+
+async function readDeployWarnings({ sets, cluster }: DefaultWorld): Promise<string> {
+  const call = localCall();
+  const api = {
+    getCluster: () => Promise.resolve(cluster.view.cluster()!),
+    listStackBackups: () => Promise.resolve({ stacks: sets.api.listRecords() }),
+    listBackupSets: () => sets.api.list({ stack: 'shop', target: '' }, call.signal),
+  };
+  const request = { stack: 'shop', wanted: { services: [], networks: [], secrets: [], configs: [] } };
+  return (
+    await sets.answer(findEarlierBackups({ ...cluster.options, cluster: api, call }, request, []))
+  ).warnings.join();
 }
 
 test('a mistake that is noticed after three hours costs only the writes since the turn before it', async () => {
@@ -42,6 +58,8 @@ test('the last set of a removed stack outlives the schedule of the next stack of
   const world = await DefaultWorld.withSet();
   const set = world.sets.record().status.last_snapshot;
   await world.cluster.remove('shop_a');
+  await world.pass(2 * HOUR);
+  assert.match(await readDeployWarnings(world), RegExp(`stays until .* "swarm stack restore --set ${set} shop"`));
   await world.deploy({ a: 'h1' });
   await world.turns(...count(18));
   assert.deepEqual(await restore(world, { set }), ['app:1 first']);

@@ -6,6 +6,7 @@
  */
 import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
+import { PINNED_SETS_LEVEL } from '../../../model/features/levels.js';
 import { formatRehearsalStackName, findStackBackupPolicy } from '../../../model/stack/backup.js';
 import { getPinExpiry, listPins } from '../../../model/stack/pinned-sets.js';
 import { getStackActivity, isDefaultBackup } from '../../../model/volume/activity.js';
@@ -26,13 +27,14 @@ import {
   computeNextRunTime,
   computeWaitDuration,
 } from '../../data/backups/schedule.js';
+import { getClusterLevel } from '../../rules/objects/levels.js';
 import { mayBeConvertingData } from '../../rules/tasks/first-start.js';
 import type { ReconcileContext } from '../../rules/tasks/plan.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 import { listBackupSetVolumes, findSetRefusal } from './contents.js';
 import {
   computeExtraSetTime,
-  hasWrittenData,
+  computeScheduleStart,
   isEverythingSkipped,
   planSkipReview,
   withStackSkip,
@@ -52,14 +54,23 @@ export interface BackupScheduleDecision {
   wait?: Millis | undefined;
 }
 
-/**
- * Once a stack has no backup policy any more, its record expires. `stackAllows` says whether the stack's current operation, if any, lets the new one begin.
- */
 export function decideSchedules(context: ReconcileContext, stack: string): BackupScheduleDecision {
   const { view, now } = context;
+  const policy = findStackBackupPolicy(view.services.byStack(stack), view.cluster());
+  const start = isBuiltIn(policy) ? computeScheduleStart(view, stack) : now;
+  if (start <= now) return decideByPolicy(context, stack, policy);
+  const { changes = [], wait = Infinity } = decideByPolicy(context, stack, undefined);
+  return { changes, wait: computeWaitDuration(Math.min(start, now + wait), now) };
+}
+
+/** `stackAllows` says whether the stack's current operation, if any, lets the new one begin. */
+function decideByPolicy(
+  context: ReconcileContext,
+  stack: string,
+  policy: StackBackupPolicy | undefined,
+): BackupScheduleDecision {
+  const { view } = context;
   const services = [...view.services.byStack(stack)];
-  const effective = findStackBackupPolicy(services, view.cluster());
-  const policy = isBuiltIn(effective) && !hasWrittenData(view, stack) ? undefined : effective;
   const record = view.stackBackups.get(stack);
   if (!record) return policy ? { changes: [writeStackRecord(view, getStackRecord(view, stack))] } : {};
   if (getStackActivity(record) === 'default backup' && !isBuiltIn(policy))
@@ -71,8 +82,10 @@ export function decideSchedules(context: ReconcileContext, stack: string): Backu
     const pins = services.length === 0 ? pinLastSet(context, record) : undefined;
     if (pins) return { changes: [writeStackRecord(view, { ...record, pins })] };
     // Without a turn, no default backup is overdue.
-    if (effective && record.status.last_turn !== '')
-      return { changes: [writeStackRecord(view, withBackupStatus(record, { last_turn: '' }))] };
+    if (record.status.last_turn !== '' || record.unsaved_since !== '')
+      return {
+        changes: [writeStackRecord(view, { ...withBackupStatus(record, { last_turn: '' }), unsaved_since: '' })],
+      };
     return decideExpiry(context, record);
   }
   if (isBuiltIn(policy)) return decideDefaultBackup(context, record, policy);
@@ -109,6 +122,10 @@ function decideDefaultBackup(
   const isPaused = listBackupSetVolumes(view, record.id).every((volume) => isTrueCopyLost(volume, view));
   const turn = isPaused ? '' : last_turn || last_good_at;
   if (turn !== last_turn) return { changes: [writeStackRecord(view, withBackupStatus(record, { last_turn: turn }))] };
+  const owesFirstSet = !isPaused && last_good_at === '' && getClusterLevel(view) >= PINNED_SETS_LEVEL;
+  const unsaved_since = owesFirstSet ? record.unsaved_since || formatRfc3339(context.now) : '';
+  if (unsaved_since !== record.unsaved_since)
+    return { changes: [writeStackRecord(view, { ...record, unsaved_since })] };
   if (isPaused) return {};
   const reviews = planSkipReview(context.view, record.id, -Infinity);
   const status = withStackSkip(view, record.id, record.status);

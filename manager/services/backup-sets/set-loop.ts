@@ -27,8 +27,8 @@ export const STARTUP_DELAY: Millis = 10_000;
 const REQUEUE_DELAY: Millis = 500;
 
 /** What decides whether a default backup is due before its turn. */
-const describePlace = ({ node_id, generation, has_data, missing, stacks, backup_status }: Volume): string =>
-  [node_id, generation, has_data, missing, backup_status.skip?.message, ...stacks].join();
+const describePlace = ({ node_id, generation, has_data, anonymous, missing, stacks, backup_status }: Volume): string =>
+  [node_id, generation, has_data, anonymous?.target, missing, backup_status.skip?.message, ...stacks].join();
 const describeHolder = (node: Node): string => [node.status.state, node.spec.availability].join();
 
 /** The loop's keys are stack names. */

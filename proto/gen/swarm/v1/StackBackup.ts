@@ -21,6 +21,7 @@ export interface StackBackupInput {
   'upgrade_sets'?: (_swarm_v1_AppUpgradeSetInput)[];
   'reverted_images'?: ({[key: string]: string});
   'pins'?: (_swarm_v1_SetPinInput)[];
+  'unsaved_since'?: (string);
 }
 
 export interface StackBackup {
@@ -37,4 +38,5 @@ export interface StackBackup {
   'upgrade_sets': (_swarm_v1_AppUpgradeSet)[];
   'reverted_images': ({[key: string]: string});
   'pins': (_swarm_v1_SetPin)[];
+  'unsaved_since': (string);
 }
