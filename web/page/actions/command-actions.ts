@@ -48,6 +48,10 @@ const COMMANDS: readonly (readonly [pattern: string, create: (first: string, sec
     (service) => ({ label: `Restart ${service}`, action: { kind: 'restart', service } }),
   ],
   [
+    `service update --ignore-quorum ${NAME}`,
+    (service) => ({ label: `Update ${service} without its quorum`, action: { kind: 'ignore-quorum', service } }),
+  ],
+  [
     `service scale ${NAME}=(\\d+)`,
     (service, count) => ({
       label: `Scale ${service} to ${count}`,

@@ -17,8 +17,10 @@ import { FormField } from '../ui/layout.js';
 import { Loading } from '../ui/states.js';
 import { Notice } from '../ui/status.js';
 import { Sentence } from '../ui/text.js';
+import { AdviceText, PlanOptions } from './advice.js';
 import { resultToast } from './confirmation.js';
 import { ActionFlow, type ActionFlowState, type ActionServer, type RunFailure } from './flow.js';
+import { OPTION_LABELS } from './fields.js';
 import { getActionForm } from './forms.js';
 import { isNameConfirmed, NameConfirmation } from './name-confirmation.js';
 import { PlanImpact, PlanView } from './plan.js';
@@ -74,34 +76,36 @@ export function ActionDialog({ action: initialAction, onClose }: { action: WebUi
   );
   return (
     <Dialog title={getTitle(action)} onClose={onClose} footer={footer}>
-      <form
-        id={id}
-        class="action-form"
-        onKeyDown={ignoreRepeatedEnter}
-        onSubmit={(event) => {
-          event.preventDefault();
-          if (canSubmit) flow.submit();
-        }}
-      >
-        {plan && <PlanImpact plan={plan} />}
-        <NameConfirmation plan={plan} typedName={typedName} onText={setTypedName} />
-        {Fields && (
-          <fieldset class="action-fields" aria-busy={phase === 'running'}>
-            <Fields action={action} onChange={(next) => flow.edit(next, validate?.(next))} />
-          </fieldset>
-        )}
-        <Notices state={state} isConnected={isConnected} />
-        {plan ? (
-          <div class="action-plan" aria-busy={phase === 'planning' || phase === 'shown'} data-phase={phase}>
-            <PlanView plan={plan} />
-          </div>
-        ) : (
-          phase === 'planning' && state.planError === undefined && isConnected && <Loading lines={5} />
-        )}
-        <span class="unseen" role="status">
-          {phase === 'running' ? 'Working' : phase === 'ready' && 'The plan is ready'}
-        </span>
-      </form>
+      <PlanOptions.Provider value={OPTION_LABELS[action.kind] ?? {}}>
+        <form
+          id={id}
+          class="action-form"
+          onKeyDown={ignoreRepeatedEnter}
+          onSubmit={(event) => {
+            event.preventDefault();
+            if (canSubmit) flow.submit();
+          }}
+        >
+          {plan && <PlanImpact plan={plan} />}
+          <NameConfirmation plan={plan} typedName={typedName} onText={setTypedName} />
+          {Fields && (
+            <fieldset class="action-fields" aria-busy={phase === 'running'}>
+              <Fields action={action} onChange={(next) => flow.edit(next, validate?.(next))} />
+            </fieldset>
+          )}
+          <Notices state={state} isConnected={isConnected} />
+          {plan ? (
+            <div class="action-plan" aria-busy={phase === 'planning' || phase === 'shown'} data-phase={phase}>
+              <PlanView plan={plan} />
+            </div>
+          ) : (
+            phase === 'planning' && state.planError === undefined && isConnected && <Loading lines={5} />
+          )}
+          <span class="unseen" role="status">
+            {phase === 'running' ? 'Working' : phase === 'ready' && 'The plan is ready'}
+          </span>
+        </form>
+      </PlanOptions.Provider>
     </Dialog>
   );
 }
@@ -143,7 +147,7 @@ function Notices({ state: { runFailure, planError }, isConnected }: { state: Act
         <Notice tone="warn">The connection to the server is lost. You can continue when it is back.</Notice>
       ) : planError !== undefined && planError !== runFailure?.message ? (
         <Notice tone="bad">
-          <Sentence text={planError} />
+          <AdviceText text={planError} />
         </Notice>
       ) : (
         outage.value && (
@@ -174,7 +178,7 @@ function RunFailureNotice({ runFailure: { kind, message } }: { runFailure: RunFa
     case 'refused':
       return (
         <Notice tone="bad">
-          <Sentence text={message} />
+          <AdviceText text={message} />
         </Notice>
       );
   }

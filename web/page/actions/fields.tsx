@@ -5,7 +5,7 @@ import { Minus, Plus } from 'lucide-preact';
 import type { InputHTMLAttributes } from 'preact';
 import { useId, useMemo, useState } from 'preact/hooks';
 import { compareNaturally } from '../../../lib/human.js';
-import type { ActionByKind } from '../../protocol/actions.js';
+import type { ActionByKind, WebUiAction } from '../../protocol/actions.js';
 import type { AlertReceiverKind } from '../../protocol/alerts.js';
 import { RECEIVERS } from '../alerts/receivers.js';
 import { nodes, services } from '../link/cluster.js';
@@ -32,6 +32,13 @@ export const TextInput = ({ onText, ...attributes }: TextInputProps) => (
     onInput={({ currentTarget }) => onText(currentTarget.value)}
   />
 );
+
+/** How the checkboxes of an action begin, by the flags that they stand for. */
+export const OPTION_LABELS: Partial<Record<WebUiAction['kind'], Record<string, string>>> = {
+  'set-image': { '--no-backup': 'No backup' },
+  'set-availability': { '--move-volumes': 'Also move the local volumes' },
+  'restore-stack': { '--allow-egress': 'Allow egress', '--drop-constraints': 'Drop the placement constraints' },
+};
 
 interface CheckboxProps {
   checked: boolean;

@@ -6,8 +6,9 @@ import './plan.css';
 import { ArrowRightLeft, Info, Play, RefreshCw, Square, TriangleAlert } from 'lucide-preact';
 import type { PlannedChange, ActionPlan } from '../../protocol/actions.js';
 import { Notice, Tag } from '../ui/status.js';
-import { CopyableCommand, Differences, Sentence } from '../ui/text.js';
+import { CopyableCommand, Differences } from '../ui/text.js';
 import { formatCount } from '../ui/format.js';
+import { AdviceText } from './advice.js';
 
 /** A `tone` selects a tag's colour. */
 const VERB_TAGS = {
@@ -36,12 +37,12 @@ export function PlanImpact({ plan: { losses, downtimes, nameToConfirm } }: { pla
       <div class="plan-impact">
         {losses.map((text) => (
           <strong key={text}>
-            <Sentence text={text} />
+            <AdviceText text={text} />
           </strong>
         ))}
         {downtimes.map((text) => (
           <p key={text}>
-            <Sentence text={text} />
+            <AdviceText text={text} />
           </p>
         ))}
       </div>
@@ -55,7 +56,7 @@ export const PlanView = ({ plan: { changes, notes, warnings, isNothing, command,
     {isNothing && (
       <p class="plan-nothing soft">
         <span>
-          <Sentence text={notes[0] ?? 'Nothing would change'} />
+          <AdviceText text={notes[0] ?? 'Nothing would change'} />
         </span>
       </p>
     )}
@@ -73,13 +74,13 @@ export const PlanView = ({ plan: { changes, notes, warnings, isNothing, command,
     )}
     {notes.slice(isNothing ? 1 : 0).map((text, index) => (
       <p key={index} class="soft">
-        <Sentence text={text} />
+        <AdviceText text={text} />
       </p>
     ))}
     {warnings.map((text, index) => (
       <Notice key={index} tone="warn">
         <span class="unseen">Warning: </span>
-        <Sentence text={text} />
+        <AdviceText text={text} />
       </Notice>
     ))}
     {command !== '' && (

@@ -7,13 +7,13 @@ import './why.css';
 import { Check, X } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import type { TaskPlacementReport } from '../../protocol/tasks.js';
+import { AdviceText } from '../actions/advice.js';
 import { useServerCall } from '../link/calls.js';
 import { NodeLink } from '../nodes/node-link.js';
 import { Button } from '../ui/button.js';
 import { WithResponse } from '../ui/states.js';
 import { Notice } from '../ui/status.js';
 import type { StatusTone } from '../ui/tone.js';
-import { Sentence } from '../ui/text.js';
 
 const VERDICTS_MAX = 6;
 const NODES_MAX = 8;
@@ -26,7 +26,7 @@ export function PlacementExplanation({ id, fallback, tone }: { id: string; fallb
     <>
       {text && (
         <Notice tone={tone}>
-          <Sentence text={text} />
+          <AdviceText text={text} />
         </Notice>
       )}
       <WithResponse response={response}>{({ verdicts }) => <NodeVerdictList verdicts={verdicts} />}</WithResponse>

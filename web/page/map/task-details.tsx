@@ -6,6 +6,7 @@ import { ScrollText } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import { shortenId } from '../../../lib/human.js';
 import type { ResourceAmounts, TaskDetails } from '../../protocol/tasks.js';
+import { AdviceText } from '../actions/advice.js';
 import { buildUrlWithParams, getQueryParam, setQueryParams, urls } from '../router.js';
 import { useServerCall } from '../link/calls.js';
 import { formatTaskName, tasks } from '../link/cluster.js';
@@ -18,7 +19,7 @@ import { DescriptionList } from '../ui/layout.js';
 import { TASK_PHASE_STATUSES } from '../ui/object-status.js';
 import { WithResponse, EmptyState } from '../ui/states.js';
 import { Notice, StatusBadge, Tag } from '../ui/status.js';
-import { RelativeTime, Sentence } from '../ui/text.js';
+import { RelativeTime } from '../ui/text.js';
 import { formatSize, formatCpus } from '../ui/format.js';
 import { PlacementExplanation } from './placement-explanation.js';
 
@@ -87,13 +88,13 @@ function Body({ task }: { task: TaskDetails }) {
       </div>
       {why && !showsExplanation && (
         <Notice tone={tone}>
-          <Sentence text={why} />
+          <AdviceText text={why} />
         </Notice>
       )}
       {showsExplanation && <PlacementExplanation id={id} fallback={why} tone={tone} />}
       {warning && (
         <Notice tone="warn">
-          <Sentence text={warning} />
+          <AdviceText text={warning} />
         </Notice>
       )}
       <DescriptionList

@@ -6,11 +6,12 @@
  */
 import type { ServiceSummary } from '../../protocol/picture.js';
 import type { ServiceRolloutProgress } from '../../protocol/services.js';
+import { AdviceText } from '../actions/advice.js';
 import { Card } from '../ui/layout.js';
 import { findProblemStatus } from '../ui/object-status.js';
 import { Meter, StatusBadge } from '../ui/status.js';
 import type { DisplayStatus } from '../ui/tone.js';
-import { RelativeTime, Sentence } from '../ui/text.js';
+import { RelativeTime } from '../ui/text.js';
 import { formatElapsed } from './waterfall-scale.js';
 import { Waterfall } from './waterfall.js';
 
@@ -51,7 +52,7 @@ export function ProgressCard({ service, progress }: { service: ServiceSummary; p
             {!isCompleted && <Meter label={count} share={done / wanted} tone={status.tone} />}
             {sentences.map((text) => (
               <p key={text} class="soft">
-                <Sentence text={text} />
+                <AdviceText text={text} />
               </p>
             ))}
           </div>

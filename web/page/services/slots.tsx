@@ -9,6 +9,7 @@ import { useState } from 'preact/hooks';
 import { compareNaturally } from '../../../lib/human.js';
 import type { ServiceSummary, TaskSummary } from '../../protocol/picture.js';
 import type { ServiceTaskDetails, TaskNote } from '../../protocol/services.js';
+import { AdviceText } from '../actions/advice.js';
 import { urls } from '../router.js';
 import { nodes, listServiceTasks } from '../link/cluster.js';
 import { now } from '../link/time.js';
@@ -19,7 +20,6 @@ import { TaskCell, TaskCells, formatPhaseCounts } from '../ui/cells.js';
 import { Card } from '../ui/layout.js';
 import { compareByUrgency, isJob, TASK_PHASE_STATUSES } from '../ui/object-status.js';
 import { Tag } from '../ui/status.js';
-import { Sentence } from '../ui/text.js';
 import { formatCount, formatShortDuration } from '../ui/format.js';
 
 const INITIAL_BLOCKS_MAX = 8;
@@ -203,7 +203,7 @@ function Reasons({ tasks, notes }: { tasks: readonly TaskSummary[]; notes: Servi
         <div key={reason}>
           <dt>{affected.length > 2 ? formatCount(affected.length, 'task') : affected.map(getTaskTitle).join(', ')}</dt>
           <dd>
-            <Sentence text={reason} stop="" />
+            <AdviceText text={reason} stop="" />
           </dd>
         </div>
       ))}

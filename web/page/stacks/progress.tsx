@@ -6,6 +6,7 @@ import './stacks.css';
 import { ScrollText, Undo2 } from 'lucide-preact';
 import { parseTime } from '../../../lib/clock.js';
 import type { DeployFailureDetails, StackRevisionSummary, ServiceProgress } from '../../protocol/stacks.js';
+import { AdviceText } from '../actions/advice.js';
 import { ActionButton } from '../actions/action-button.js';
 import { getRollbackLabel, toRollbackAction } from '../actions/rollback-action.js';
 import { urls } from '../router.js';
@@ -17,7 +18,6 @@ import { compareByUrgency } from '../ui/object-status.js';
 import { WithResponse } from '../ui/states.js';
 import { Meter, Notice, ToneIcon } from '../ui/status.js';
 import type { DisplayStatus } from '../ui/tone.js';
-import { Sentence } from '../ui/text.js';
 import { formatShortDuration } from '../ui/format.js';
 import { stripStackPrefix, describeRevisionOrigin } from './stack-status.js';
 
@@ -45,7 +45,7 @@ export function DeployProgress({ stack, revision: number }: { stack: string; rev
           </div>
           {[obstacle, ...warnings].filter(Boolean).map((text) => (
             <Notice key={text} tone="warn">
-              <Sentence text={text} />
+              <AdviceText text={text} />
             </Notice>
           ))}
           {services.length > 0 && (
@@ -97,7 +97,7 @@ function Headline({ revision }: { revision: StackRevisionSummary }) {
       </div>
       {message && (
         <p>
-          <Sentence text={message} />
+          <AdviceText text={message} />
         </p>
       )}
     </Notice>
@@ -132,7 +132,7 @@ const FailureActions = ({ stack, serving, goodRevision, upgradeRestore }: Deploy
   <>
     {serving.map((text) => (
       <p key={text}>
-        <Sentence text={text} />
+        <AdviceText text={text} />
       </p>
     ))}
     {upgradeRestore && <p>The new image may have converted the data. Only a restore brings back the old data.</p>}
@@ -185,7 +185,7 @@ function ServiceProgressList({ stack, services, shownCause }: ServiceProgressLis
               .filter((remark) => !shownCause.endsWith(remark))
               .map((remark) => (
                 <p key={remark} class="small">
-                  <Sentence text={remark} />
+                  <AdviceText text={remark} />
                 </p>
               ))}
           </li>

@@ -64,8 +64,12 @@ export function StacksView() {
   const lastRevisions = new Map(useServerCall('stacks.last', {}).data?.map((last) => [last.stack, last]));
   const follows = new Map(useServerCall('follows', { stack: '' }).data?.map((follow) => [follow.stack, follow]));
   const membersByStack = Map.groupBy(services.list(), ({ stack }) => stack);
-  // A followed stack has no services until its first commit is deployed.
-  const stacks = [...new Set([...membersByStack.keys(), ...follows.keys()])]
+  const removedStacks = useServerCall('stacks.removed', {}).data ?? [];
+  // A followed stack has no services until its first commit is deployed. A removed one keeps its paused following.
+  const followed = [...follows.values()].flatMap(({ stack, state }) =>
+    state === 'paused' && removedStacks.some(({ name }) => name === stack) ? [] : stack,
+  );
+  const stacks = [...new Set([...membersByStack.keys(), ...followed])]
     .filter((name) => name !== '')
     .map((name) => ({
       name,
@@ -75,7 +79,7 @@ export function StacksView() {
     }))
     .sort((a, b) => compareNaturally(a.name, b.name));
   const rows = stacks.filter(({ name }) => matchesFilter(getQueryParam('q'), name));
-  const removed = (useServerCall('stacks.removed', {}).data ?? [])
+  const removed = removedStacks
     .filter(({ name }) => matchesFilter(getQueryParam('q'), name) && !stacks.some((stack) => stack.name === name))
     .sort((a, b) => compareNaturally(a.name, b.name));
   return (

@@ -12,6 +12,15 @@ interface ModalProps {
   children: ComponentChildren;
 }
 
+/** The first click of a double click opens or changes a dialog, so the second would hit what the user has not seen. */
+const isRepeatedClick = ({ detail }: MouseEvent): boolean => detail > 1;
+
+function ignoreRepeatedClick(event: MouseEvent): void {
+  if (!isRepeatedClick(event)) return;
+  event.preventDefault();
+  event.stopPropagation();
+}
+
 /**
  * A modal dialog that is open while it is rendered. The browser traps the focus in it, and restores the focus
  * afterwards.
@@ -28,7 +37,7 @@ export function Modal({ onClose, children, ...attributes }: ModalProps) {
       ref={element}
       {...attributes}
       onCancel={onClose}
-      onMouseDown={({ target }) => target === element.current && onClose()}
+      onMouseDown={(event) => event.target === element.current && !isRepeatedClick(event) && onClose()}
     >
       {children}
     </dialog>
@@ -47,14 +56,18 @@ export function Dialog({ title, onClose, footer, children }: DialogProps) {
   const id = useId();
   return (
     <Modal class="dialog" aria-labelledby={id} onClose={onClose}>
-      <div class="dialog-head">
+      <div class="dialog-head" onClickCapture={ignoreRepeatedClick}>
         <h2 id={id}>{title}</h2>
         <Button variant="quiet" icon={X} label="Close" onClick={onClose} />
       </div>
       <div class="dialog-body column" tabIndex={0} role="group" aria-labelledby={id}>
         {children}
       </div>
-      {footer && <div class="dialog-foot row">{footer}</div>}
+      {footer && (
+        <div class="dialog-foot row" onClickCapture={ignoreRepeatedClick}>
+          {footer}
+        </div>
+      )}
     </Modal>
   );
 }

@@ -79,7 +79,7 @@ function ProblemCard({ group }: { group: ReportedProblemGroup }) {
       <div class="trouble-body">
         {extraText && (
           <p>
-            <Sentence text={extraText} />
+            <AdviceText text={extraText} />
           </p>
         )}
         {mainProblem?.detail && <pre class="output">{mainProblem.detail}</pre>}

@@ -11,32 +11,31 @@ import type { SettingDifference } from '../../../model/words/differences.js';
 import { clock, now } from '../link/time.js';
 import { Button } from './button.js';
 import { formatRelativeTime, toSentenceCase } from './format.js';
+import { leadToControl, splitSentence, type SentencePart } from './sentence-parts.js';
 
 interface SentenceProps {
   text: string;
   stop?: string;
-  /** Returns what to show in the place of a command, or undefined to keep it. */
-  renderCommand?: (command: string) => VNode | undefined;
+  /** Returns what to show in the place of a command or a flag, or undefined to keep it. */
+  renderControl?: (part: SentencePart) => VNode | undefined;
 }
 
 /**
  * Renders a message from the cluster as a sentence, and formats the commands that it quotes as code. `stop` is appended
  * if the message has no final punctuation.
  */
-export function Sentence({ text, stop = '.', renderCommand }: SentenceProps) {
-  const sentence = toSentenceCase(text) + (/[.?!…:]$/.test(text) ? '' : stop);
-  const parts = sentence.split(/"((?:swarm|swarmd|docker) [^"]+)"/);
-  const buttons = parts.map((part, index) => (index % 2 === 1 ? renderCommand?.(part) : undefined));
-  const toClick = (words: string): string =>
-    words.replace(/\b(run|use) $/, 'click ').replace(/\b(Run|Use) $/, 'Click ');
+export function Sentence({ text, stop = '.', renderControl }: SentenceProps) {
+  const parts = splitSentence(toSentenceCase(text) + (/[.?!…:]$/.test(text) ? '' : stop));
+  const controls = parts.map((part) => renderControl?.(part));
   return (
     <>
       {parts.map((part, index) => {
-        if (index % 2 === 0) return buttons[index + 1] ? toClick(part) : part;
+        if ('text' in part) return controls[index + 1] ? leadToControl(part.text) : part.text;
+        if ('flag' in part) return controls[index] ?? part.flag;
         return (
-          buttons[index] ?? (
+          controls[index] ?? (
             <code key={index} class="inline">
-              <UnbreakableFlags text={part} />
+              <UnbreakableFlags text={part.command} />
             </code>
           )
         );
