@@ -118,6 +118,8 @@ export interface LoadedStack {
 /** The result of loading, with its problems. If there are any, the project is incomplete. */
 export interface ExaminedStack extends LoadedStack {
   problems: StackFileProblem[];
+  /** The name that the files or $COMPOSE_PROJECT_NAME give the stack. The input's `name` overrides it. */
+  declaredName: string | undefined;
   /** The variables that the files could use. */
   env: Environment;
   /** Variables without a value, each with the position of its first use. They are not among the warnings. */
@@ -211,7 +213,8 @@ export function examineStack(input: LoadInput): ExaminedStack {
   const usedVariables = new Set<string>();
   const origin: FileOrigin = { folder, env: input.env, diagnostics: new Map(), used: usedVariables };
   const parsed = reader.parse(files, origin);
-  Object.assign(origin, collectVariables(input, folder, findStackName(parsed), context));
+  const { scope, declaredName } = collectVariables(input, folder, findStackName(parsed), context);
+  Object.assign(origin, scope);
   const merged = reader.read(parsed);
   const withoutResets = merged && removeResetValues(merged);
   const normalized = withoutResets && normalizeExtensionKeys(withoutResets, problems);
@@ -302,6 +305,7 @@ export function examineStack(input: LoadInput): ExaminedStack {
     ...(stack !== undefined && { name: stack }),
     warnings: [...context.warnings, ...(sortedProblems.length > 0 ? [] : listIgnoredKeyWarnings(tree, project, input))],
     problems: sortedProblems,
+    declaredName,
     env: origin.env,
     unset: reader.unset,
     warningPositions: context.warningPositions,
@@ -326,7 +330,7 @@ function collectVariables(
   folder: string,
   nameInFiles: string | undefined,
   context: ReadContext,
-): VariableScope {
+): { scope: VariableScope; declaredName: string | undefined } {
   const defaultEnvFile = join(folder, '.env');
   const paths = input.envFiles ?? (input.fileExists?.(defaultEnvFile) ? [defaultEnvFile] : []);
   const files = paths
@@ -354,8 +358,10 @@ function collectVariables(
   const template =
     nameInFiles === undefined ? undefined : interpolate(nameInFiles, createVariableLookup(scope, context.warnings));
   const nameFromFiles = template && 'text' in template ? template.text : undefined;
-  const name = input.name ?? (getVariable(scope.env, 'COMPOSE_PROJECT_NAME') || nameFromFiles || input.defaultName);
-  return name === undefined ? scope : { ...scope, env: { ...scope.env, COMPOSE_PROJECT_NAME: name } };
+  const declaredName = getVariable(scope.env, 'COMPOSE_PROJECT_NAME') || nameFromFiles || undefined;
+  const name = input.name ?? declaredName ?? input.defaultName;
+  const named = name === undefined ? scope : { ...scope, env: { ...scope.env, COMPOSE_PROJECT_NAME: name } };
+  return { scope: named, declaredName };
 }
 
 /** Returns the top-level `name`, which is needed before anything else is read. */

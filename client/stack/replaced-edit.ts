@@ -7,7 +7,6 @@ import { findInnerPath, selectUploadedMounts } from '../../model/project/mounted
 import { findDeploySources } from '../../model/revision/sources.js';
 import { beganInWebUi } from '../../model/stack/definition.js';
 import { listLostEdits, toStackContent } from '../../model/stack/edit.js';
-import type { MountedFile } from '../../proto/gen/swarm/v1/MountedFile.js';
 import type { StackFiles } from '../../proto/gen/swarm/v1/StackFiles.js';
 import type { StackRevision } from '../../proto/types.js';
 import { listPlannedSpecs, type DeployPlan } from '../../stackfiles/plan/operations.js';
@@ -56,21 +55,25 @@ function listReplacedParts(
 ): string[] | undefined {
   // The record of such files starts at the first upload, which no checkout may have.
   if (beganInWebUi(files)) return undefined;
-  if (!edit || !planned.stackFiles || edit.originals.some(({ path }) => !content.files.has(path))) return undefined;
+  if (!edit || !planned.stackFiles) return undefined;
+  if (edit.originals.some(({ path, is_deleted }) => !is_deleted && !content.files.has(path))) return undefined;
   const editedMounts = mountedFiles.filter(({ path }) => edit.originals.some((original) => original.path === path));
-  const keptMounts = editedMounts.filter((file) => keepsMountedFile(planned, file));
-  return listLostEdits(edit, toStackContent(files, editedMounts), toStackContent(planned.stackFiles, keptMounts));
+  const plannedMounts = [
+    ...editedMounts.filter(({ path, data }) => keepsMountedFile(planned, path, data)),
+    ...edit.originals.filter(({ path, is_deleted }) => is_deleted && !keepsMountedFile(planned, path, undefined)),
+  ];
+  return listLostEdits(edit, toStackContent(files, editedMounts), toStackContent(planned.stackFiles, plannedMounts));
 }
 
-/** A mount that the deploy does not upload keeps its files. */
-function keepsMountedFile({ plan, filesets = [] }: PlannedFiles, { path, data }: MountedFile): boolean {
+/** A mount that the deploy does not upload keeps its files. `data` is undefined for a deleted file. */
+function keepsMountedFile({ plan, filesets = [] }: PlannedFiles, path: string, data: Buffer | undefined): boolean {
   const mounts = selectUploadedMounts(listDeployedMounts({ specs: listPlannedSpecs(plan) }));
-  const hash = createHash('sha256').update(data).digest('hex');
+  const hash = data && createHash('sha256').update(data).digest('hex');
   return mounts.every((mount) => {
     const innerPath = findInnerPath(mount, mounts, path);
     const manifest = filesets.find(({ digest }) => digest === mount.digest)?.manifest;
     if (innerPath === undefined || manifest === undefined) return true;
     const entry = parseManifest(manifest).get(innerPath);
-    return entry?.kind === 'file' && entry.hash === hash;
+    return (entry?.kind === 'file' ? entry.hash : undefined) === hash;
   });
 }

@@ -33,9 +33,12 @@ export function recordEdit(
       path,
       data: before.files.get(path) ?? Buffer.alloc(0),
       is_missing: !before.files.has(path),
+      is_deleted: false,
     };
-    const isSame = data ? !original.is_missing && original.data.equals(data) : original.is_missing;
-    return isSame ? [] : original;
+    const is_deleted = !data && (original.is_deleted || deleted.includes(path));
+    // A file that was added and deleted stays recorded, since a patch may have brought it into the checkout.
+    const isSame = data ? !original.is_missing && original.data.equals(data) : original.is_missing && !is_deleted;
+    return isSame ? [] : { ...original, is_deleted };
   });
   const variables = Object.keys({ ...before.variables, ...after.variables }).filter(
     (name) => before.variables[name] !== after.variables[name],
@@ -43,9 +46,14 @@ export function recordEdit(
   return { originals, variables: [...new Set([...(earlier?.variables ?? []), ...variables])].sort(), author };
 }
 
+/** A file that was added and deleted again is no change. */
+export const listChangedFiles = ({ originals }: StackEdit): StackEdit['originals'] =>
+  originals.filter(({ is_missing, is_deleted }) => !(is_missing && is_deleted));
+
 /** Returns the paths of the files, and the names of the variables, whose edit `next` lacks. */
 export function listLostEdits(edit: StackEdit, edited: StackContent, next: StackContent): string[] {
-  const lostFiles = edit.originals.filter(({ path, data: original }) => {
+  const lostFiles = edit.originals.filter(({ path, data: original, is_deleted }) => {
+    if (is_deleted) return next.files.has(path);
     const [editedData, nextData] = [edited.files.get(path), next.files.get(path)];
     return editedData !== undefined && !(nextData && containsChange(original, editedData, nextData));
   });
@@ -57,7 +65,7 @@ export function listLostEdits(edit: StackEdit, edited: StackContent, next: Stack
  * Whether `candidate` has the change from `original` to `edited`, whatever else has changed in it. As in a patch, a line
  * is recognized by its neighbours. Unlike a diff, this takes linear time, so managers can run it.
  */
-function containsChange(original: Buffer, edited: Buffer, candidate: Buffer): boolean {
+export function containsChange(original: Buffer, edited: Buffer, candidate: Buffer): boolean {
   if (candidate.equals(edited)) return true;
   const [before, after, actual] = [original, edited, candidate].map(countLinesInContext);
   if (!before || !after || !actual) return false;

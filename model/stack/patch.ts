@@ -3,35 +3,87 @@ import { isUtf8 } from 'node:buffer';
 import { structuredPatch, type StructuredPatchHunk } from 'diff';
 import type { StackEdit } from '../../proto/gen/swarm/v1/StackEdit.js';
 import { looksBinary } from '../project/manifest.js';
+import { guessFileMode } from '../project/mounted-files.js';
 import { hasRedactedLines } from '../variables/sealed-lines.js';
 import { isInsideCheckout } from './definition.js';
 import type { StackContent } from './edit.js';
+
+/** The content of a file. Undefined if it does not exist. */
+export type FileVersion = Buffer | undefined;
+
+export interface FileEdit {
+  path: string;
+  before: FileVersion;
+  after: FileVersion;
+}
 
 export interface StackPatch {
   /** A unified diff, with paths that start at the folder of the stack file. "" if no file has changed. */
   text: string;
   /** A sentence for each change that the patch cannot express. */
   warnings: string[];
+  /** What the checkout has once the patch is applied. `before` is what it had before any patch. */
+  edits: FileEdit[];
+}
+
+/** Says what the checkout has of the edit, so that a patch applies after the earlier ones. */
+export interface EarlierPatches {
+  /** The `edits` of each, the oldest first. */
+  edits: readonly FileEdit[];
+  /** Chooses among the `versions` that they give a file. By default, the checkout has the last one. */
+  findStart?: (file: FileEdit, versions: readonly FileVersion[]) => FileVersion;
 }
 
 const CONTEXT_LINES = 3;
 /** The time of a diff grows with the square of this. Past it, the patch replaces all lines of the file. */
 const CHANGED_LINES_MAX = 1_000;
 
-export function createStackPatch({ originals, variables }: StackEdit, edited: StackContent): StackPatch {
-  const patch: StackPatch = { text: '', warnings: [] };
-  for (const { path, data: original, is_missing } of originals) {
-    const data = edited.files.get(path);
-    const obstacle = data ? findObstacle(path, [original, data]) : 'it was deleted, or is no longer stored';
-    if (data && obstacle === undefined) patch.text += formatFileDiff(path, is_missing ? undefined : original, data);
-    else patch.warnings.push(`the patch lacks the change of ${path}, since ${obstacle}`);
+export const isSameVersion = (a: FileVersion, b: FileVersion): boolean => (a && b ? a.equals(b) : a === b);
+
+/** Leaves out the files whose present content is not stored. */
+export const listFileEdits = ({ originals }: StackEdit, { files }: StackContent): FileEdit[] =>
+  originals.flatMap(({ path, data, is_missing, is_deleted }) =>
+    files.has(path) || is_deleted ? { path, before: is_missing ? undefined : data, after: files.get(path) } : [],
+  );
+
+export function createStackPatch(
+  edit: StackEdit,
+  edited: StackContent,
+  { edits: earlier, findStart = (_, versions) => versions.at(-1) }: EarlierPatches = { edits: [] },
+): StackPatch {
+  const patch: StackPatch = { text: '', warnings: [], edits: [] };
+  const warn = (path: string, why: string) =>
+    patch.warnings.push(`the patch lacks the change of ${path}, since ${why}`);
+  const files = new Map(listFileEdits(edit, edited).map((file) => [file.path, file]));
+  for (const { path } of edit.originals) if (!files.has(path)) warn(path, 'its content is not stored');
+  // A later edit may have restored the original of a file that an earlier patch has changed.
+  for (const [path, data] of edited.files)
+    if (earlier.some((file) => file.path === path)) files.getOrInsert(path, { path, before: data, after: data });
+
+  for (const file of files.values()) {
+    const { path, before, after } = file;
+    // A patch with another original was made before the last deploy from the checkout.
+    const applicable = earlier.filter((other) => other.path === path && isSameVersion(other.before, before));
+    const start = findStart(file, [before, ...applicable.map((other) => other.after)]);
+    if (!isSameVersion(start, after)) {
+      const obstacle = findObstacle(path, [start, after]);
+      if (obstacle !== undefined) {
+        warn(path, obstacle);
+        continue;
+      }
+      patch.text += formatFileDiff(path, start, after);
+      if (!start && after && guessFileMode(after) === 0o755)
+        patch.warnings.push(`the patch cannot make ${path} executable, so run chmod +x on it`);
+    }
+    if (!isSameVersion(before, after)) patch.edits.push(file);
   }
-  if (variables.length > 0)
-    patch.warnings.push(`the patch lacks the changed variables, which belong in .env: ${variables.join(', ')}`);
+  if (edit.variables.length > 0)
+    patch.warnings.push(`the patch lacks the changed variables, which belong in .env: ${edit.variables.join(', ')}`);
   return patch;
 }
 
-function findObstacle(path: string, versions: readonly Buffer[]): string | undefined {
+function findObstacle(path: string, sides: readonly FileVersion[]): string | undefined {
+  const versions = sides.filter((data) => data !== undefined);
   if (!isInsideCheckout(path)) return "it is outside the stack file's folder";
   if (/\p{Cc}/u.test(path)) return 'its name has a control character';
   if (versions.some((data) => looksBinary(data) || !isUtf8(data))) return 'it is not text in UTF-8';
@@ -43,17 +95,23 @@ function findObstacle(path: string, versions: readonly Buffer[]): string | undef
  * There is no line "diff --git". With it, git would take the paths from the root of the repository, and in a subfolder
  * skip the files without a word. A tab ends a name with spaces.
  */
-function formatFileDiff(path: string, original: Buffer | undefined, edited: Buffer): string {
-  const [before, after] = [original?.toString() ?? '', edited.toString()];
-  const options = { context: CONTEXT_LINES, maxEditLength: CHANGED_LINES_MAX };
-  const hunks = structuredPatch('', '', before, after, '', '', options)?.hunks ?? [replaceAllLines(before, after)];
+function formatFileDiff(path: string, before: FileVersion, after: FileVersion): string {
   const name = path.includes(' ') ? `${path}\t` : path;
-  const header = `--- ${original ? `a/${name}` : '/dev/null'}\n+++ b/${name}\n`;
+  const header = `--- ${before ? `a/${name}` : '/dev/null'}\n+++ ${after ? `b/${name}` : '/dev/null'}\n`;
+  const hunks = computeHunks(before?.toString() ?? '', after?.toString() ?? '', CONTEXT_LINES);
   return header + hunks.map(formatHunk).join('');
 }
 
+export function computeHunks(before: string, after: string, context: number): StructuredPatchHunk[] {
+  const options = { context, maxEditLength: CHANGED_LINES_MAX };
+  return structuredPatch('', '', before, after, '', '', options)?.hunks ?? [replaceAllLines(before, after)];
+}
+
+/** Each line keeps its line end. */
+export const splitLines = (text: string): string[] => text.match(/[^\n]*\n|[^\n]+/g) ?? [];
+
 function replaceAllLines(before: string, after: string): StructuredPatchHunk {
-  const [removed, added] = [before.match(/[^\n]*\n|[^\n]+/g) ?? [], after.match(/[^\n]*\n|[^\n]+/g) ?? []];
+  const [removed, added] = [splitLines(before), splitLines(after)];
   const lines = [...removed.map((line) => `-${line}`), ...added.map((line) => `+${line}`)].flatMap((line) =>
     line.endsWith('\n') ? line.slice(0, -1) : [line, '\\ No newline at end of file'],
   );

@@ -305,7 +305,7 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "StackFiles": () => ({ files: [], compose_files: [], profiles: [], env_files: [], variables: {}, omitted_contents: {}, folder: "", ignores_env_file: false, builds_images: false, is_remote: false, is_uploaded: false, edit: null }),
   "StackFiles.File": () => ({ path: "", data: Buffer.alloc(0) }),
   "StackEdit": () => ({ originals: [], variables: [], author: "" }),
-  "StackEdit.Original": () => ({ path: "", data: Buffer.alloc(0), is_missing: false }),
+  "StackEdit.Original": () => ({ path: "", data: Buffer.alloc(0), is_missing: false, is_deleted: false }),
   "GetStackDefinitionRequest": () => ({ stack: "", revision: 0, with_mounted_files: false }),
   "GetStackDefinitionResponse": () => ({ mounted_files: [], omitted_mounts: [], definition: null, is_from_checkout: false }),
   "MountedFile": () => ({ path: "", data: Buffer.alloc(0), mode: 0 }),

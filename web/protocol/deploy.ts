@@ -1,6 +1,5 @@
 /** The calls that deploy a stack from files that the browser uploads. The server keeps no files between calls. */
 import type { DeployProgressLine } from '../../client/stack/progress-lines.js';
-import type { StackPatch } from '../../model/stack/patch.js';
 import type { ActionPlan } from './actions.js';
 import type { CallSignature } from './messages.js';
 
@@ -33,8 +32,27 @@ export interface StackUpload {
    * deploy then keeps the stack's built images and secrets, and the project files that are not among `files`.
    */
   base?: string;
-  /** The mounted files that an edit deletes. */
+  /** The paths of the files that the user has removed in the editor. */
   deleted?: string[];
+  /** The small ones among them that came from the user's disk, with their content there. */
+  deletedFromDisk?: UploadedFile[];
+}
+
+/** What patches have done to a file of the checkout. The contents are in base64, and null if there is no such file. */
+export interface PatchedFile {
+  path: string;
+  before: string | null;
+  after: string | null;
+}
+
+export interface EditPatch {
+  /** A unified diff. "" if it would change no file. */
+  text: string;
+  warnings: string[];
+  /** The `earlier` of the next patch, once this one is applied. */
+  files: PatchedFile[];
+  /** Whether the patch applies only after the earlier one. */
+  isContinuation: boolean;
 }
 
 /** The stored files of a stack's present version. */
@@ -124,8 +142,8 @@ export interface DeployCalls {
   >;
   /** The files as a tar.gz, in base64. They need not be valid. */
   'deploy.archive': CallSignature<StackUpload, { data: string }>;
-  /** The edit as a patch for the checkout, together with the earlier edits that it lacks. */
-  'deploy.patch': CallSignature<StackUpload, StackPatch>;
+  /** The edit as a patch for the checkout, together with the deployed edits that the `earlier` patch lacks. */
+  'deploy.patch': CallSignature<StackUpload & { earlier?: PatchedFile[] }, EditPatch>;
   'deploy.check': CallSignature<StackUpload, UploadCheckResult>;
   'deploy.plan': CallSignature<UploadDeployRequest, ActionPlan>;
   /**

@@ -3,10 +3,13 @@ import { resolve } from 'node:path';
 import { Option } from 'commander';
 import { swarmError } from '../../../lib/errors.js';
 import { formatCount } from '../../../lib/format.js';
+import { limits } from '../../../lib/limits.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { formatShortList } from '../../../lib/short-list.js';
-import { createStackPatch } from '../../../model/stack/patch.js';
-import { fetchRequiredRevisions, getRevisionByNumber } from '../../../client/history.js';
+import { isInsideCheckout } from '../../../model/stack/definition.js';
+import { findPatchStart } from '../../../model/stack/patch-start.js';
+import { createStackPatch, listFileEdits, type EarlierPatches } from '../../../model/stack/patch.js';
+import { fetchRequiredRevisions, fetchStackHistory, getRevisionByNumber } from '../../../client/history.js';
 import { fetchStoredFiles, type StoredStackFiles } from '../../../client/stack/stored-files.js';
 import type { App } from '../../app.js';
 import { createClusterContext } from '../../cluster-client.js';
@@ -15,7 +18,7 @@ import { writeNewFiles } from '../../project/write-files.js';
 import { joinLines, toRawOutput } from '../../render/escape.js';
 import type { AddCommand } from '../shared.js';
 import { planExport } from './export-layout.js';
-import { requireStackServices } from './load.js';
+import { fileExists, requireStackServices } from './load.js';
 import { PROJECT_STACK_HELP, resolveStackName } from './project-name.js';
 import { parseRevision, withStackExistenceCheck } from './revisions.js';
 import { createWarning } from '../../../model/warnings/warning.js';
@@ -40,8 +43,8 @@ Writes the Compose files, env files, configs and small mounted text files, and t
 the deploy has used. Secrets and sealed variables are not stored with them. No existing file is
 replaced, and nothing is written outside the folder.
 
-The patch has all edits since the last deploy from a checkout. Apply it in the folder of the stack
-file.
+The patch has the edits since the last deploy from a checkout. Run this in the folder of the stack
+file, where the patch leaves out what that folder has already.
 
 Examples:
   swarm stack export -o shop-7 shop 7
@@ -59,7 +62,7 @@ Examples:
         throw swarmError('FILES_NOT_STORED', { what, stack: shellQuote(stack) });
       }
       app.result.add({ stack, revision: revision || null });
-      if (output === undefined) printPatch(app, stored, what);
+      if (output === undefined) printPatch(app, stored, what, await fetchEarlierPatches(app, stored, revision));
       else writeFolder(app, stored, output);
     }),
   );
@@ -71,13 +74,37 @@ async function checkRevisionExists(app: App, stack: string, revision: number): P
   getRevisionByNumber(await withStackExistenceCheck(app, stack, revisions), stack, revision);
 }
 
-function printPatch(app: App, { edit, content }: StoredStackFiles, what: string): void {
+/** Each edit since the last deploy from a checkout may have reached this folder. Returns undefined in another folder. */
+async function fetchEarlierPatches(
+  app: App,
+  { definition: { stack, files } }: StoredStackFiles,
+  revision: number,
+): Promise<EarlierPatches | undefined> {
+  const { io } = app;
+  const isFile = (path: string): boolean => isInsideCheckout(path) && fileExists(io, path) && !io.isFolder(path);
+  if (!files.compose_files.some(isFile)) return undefined;
+  const context = createClusterContext(app);
+  const { revisions } = await fetchStackHistory(context, stack, { withServices: false });
+  const deploys = revisions.filter(({ cause, number }) => cause === 'deployed' && number <= (revision || Infinity));
+  const edits = deploys.slice(deploys.findLastIndex(({ sources }) => !sources?.is_from_web_ui) + 1);
+  const stored = await Promise.all(edits.map(({ number }) => fetchStoredFiles(context, stack, { revision: number })));
+  return {
+    edits: stored.flatMap((earlier) => (earlier?.edit ? listFileEdits(earlier.edit, earlier.content) : [])),
+    findStart(file, versions) {
+      const local = isFile(file.path) ? Buffer.from(io.readBytes(file.path, limits.page_upload_bytes_max)) : undefined;
+      return findPatchStart(file, versions, local);
+    },
+  };
+}
+
+function printPatch(app: App, { edit, content }: StoredStackFiles, what: string, earlier?: EarlierPatches): void {
   if (!edit) throw swarmError('EDIT_NOT_RECORDED', { what });
-  const { text, warnings } = createStackPatch(edit, content);
+  const { text, warnings, edits } = createStackPatch(edit, content, earlier);
   app.warn(warnings.map((text) => createWarning('patch_incomplete', text)));
   app.result.add({ patch: text });
   if (app.result.isJsonRequested) return;
-  if (text === '' && warnings.length === 0) app.io.err(`The files of ${what} have no edit from the web UI\n`);
+  if (text === '' && edits.length > 0) app.io.err(`This folder has the edits of ${what} already\n`);
+  else if (text === '' && warnings.length === 0) app.io.err(`The files of ${what} have no edit from the web UI\n`);
   app.io.out(app.io.isOnTerminal ? text : toRawOutput(text));
 }
 

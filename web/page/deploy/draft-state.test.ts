@@ -7,6 +7,7 @@ import {
   isBehind,
   listDiscardedEdits,
   withFiles,
+  withFormHandedOver,
   withOutcome,
   withoutChanges,
   withStoredFiles,
@@ -64,6 +65,15 @@ test('draft: nothing that happens to the stack replaces what is typed', () => {
   assert.equal(summarize(withStoredFiles(typed, 'shop', null)), 'unsaved more on undefined');
   assert.equal(getDraftStatus(deploy(type(OPENED, 'too large to store'), '')), 'unsaved');
   assert.equal(getDraftStatus(type(type(OPENED, 'x'), 'old')), 'saved');
+});
+
+test('draft: after a failed first deploy, the form for a new stack is empty, and the stack has the draft', () => {
+  const typed = type(createDraft(''), 'mine');
+  const failed = withOutcome(deploy(typed, 'mine', 1), [{ number: 1, state: 'failed' }]);
+  const list = (drafts: Record<string, Draft>): string[] =>
+    [...withFormHandedOver(new Map(Object.entries(drafts)))].map(([key, { content }]) => `${key}:${content.name}`);
+  assert.deepEqual([list({ '': failed }), list({ '': typed })], [['shop:shop'], [':']]);
+  assert.deepEqual(list({ '': failed, shop: type(OPENED, 'other') }), [':', 'shop:shop'], 'no draft is lost');
 });
 
 test('draft: a .env replaces deployed variables but no typed ones, and can be discarded unasked', () => {

@@ -13,8 +13,8 @@ export interface DraftContent {
   files: readonly DraftFile[];
   variables: string;
   name: string;
-  /** The paths of the files that the user has removed. */
-  deleted: readonly string[];
+  /** The files that the user has removed. */
+  deleted: readonly DraftFile[];
   /** The folders that give the files that the Compose files refer to or mount, the latest first. */
   folders: readonly LocalFolder[];
   /** The one of `folders` that the Compose files came from. */
@@ -90,7 +90,9 @@ export function withStoredFiles(draft: Draft, stack: string, stored: EditableSta
 
 /** Makes the files of another revision the draft's content. */
 export function withRevisionFiles(draft: Draft, files: EditableStack): Draft {
-  const deleted = draft.origin.mounted.filter((path) => !files.mounted.includes(path));
+  const deleted = draft.saved.files.filter(
+    ({ path }) => draft.origin.mounted.includes(path) && !files.mounted.includes(path),
+  );
   return { ...draft, content: { ...toContent(files), deleted }, submission: undefined };
 }
 
@@ -111,6 +113,18 @@ export function withOutcome(draft: Draft, revisions: readonly Pick<StackRevision
   return state === 'succeeded' || state === 'untried'
     ? { ...draft, saved: submission.content, submission: undefined }
     : { ...draft, submission: { ...submission, hasFailed: true } };
+}
+
+/**
+ * Once the form for a new stack has deployed its draft, that is the draft of this stack. Returns the drafts without it in
+ * the form, whose next files would otherwise get its name.
+ */
+export function withFormHandedOver(drafts: ReadonlyMap<string, Draft>): ReadonlyMap<string, Draft> {
+  const form = drafts.get('');
+  const stack = form?.submission?.stack;
+  if (!form || stack === undefined || drafts.has(stack)) return drafts;
+  const others = [...drafts].filter(([key]) => key !== '');
+  return new Map(others).set(stack, { ...form, content: { ...form.content, name: stack } });
 }
 
 /** Returns the draft without its changes. `stack` is "" for the form of a new stack. */

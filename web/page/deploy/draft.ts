@@ -6,6 +6,7 @@
  */
 import { batch, computed, effect, signal } from '@preact/signals';
 import type { Cancel, Millis } from '../../../lib/clock.js';
+import { releaseLimits } from '../../../lib/limits/releases.js';
 import { isWithin } from '../../../lib/relative-paths.js';
 import type { StackUpload, UploadCheckResult, UploadLocation } from '../../protocol/deploy.js';
 import { followCall } from '../link/calls.js';
@@ -16,12 +17,22 @@ import {
   getDraftStatus,
   listDiscardedEdits,
   withFiles,
+  withFormHandedOver,
   withOutcome,
   withoutChanges,
   type Draft,
   type DraftContent,
 } from './draft-state.js';
-import { BLANK_FILE, findUploadLimitError, isBlank, measureFile, toUploadedFile, type DraftFile } from './files.js';
+import {
+  BLANK_FILE,
+  findUploadLimitError,
+  isBlank,
+  listMountedFolders,
+  measureFile,
+  toBase64,
+  toUploadedFile,
+  type DraftFile,
+} from './files.js';
 import { NO_MOUNTED_FILES, type MountedFiles } from './mounted-files.js';
 
 const CHECK_DEBOUNCE_MS: Millis = 350;
@@ -50,7 +61,7 @@ export const mounted = signal<MountedFiles>(NO_MOUNTED_FILES);
 /** The mounted files that the user has neither edited nor removed. */
 export const folderFiles = computed(() => {
   const { content } = current.value;
-  const taken = new Set([...content.deleted, ...content.files.map(({ path }) => path)]);
+  const taken = new Set([...content.deleted, ...content.files].map(({ path }) => path));
   return mounted.value.sources === content.folders ? mounted.value.files.filter(({ path }) => !taken.has(path)) : [];
 });
 /** Why the files that the user last dropped or picked were not added. "" if they were. */
@@ -97,12 +108,21 @@ function buildUploadToCheck(): StackUpload {
     variables: content.variables,
     name: content.name,
     ...(content.checkout && { isCheckout: true }),
-    ...(base !== undefined && { base, deleted: [...content.deleted] }),
+    ...(base !== undefined && { base }),
   };
 }
 
 export function buildUpload(): StackUpload {
-  const upload = buildUploadToCheck();
+  const { deleted } = current.peek().content;
+  const upload = {
+    ...buildUploadToCheck(),
+    deleted: deleted.map(({ path }) => path),
+    deletedFromDisk: deleted.flatMap(({ path, source, originalBytes }) =>
+      source === 'disk' && originalBytes.length <= releaseLimits.mounted_file_bytes_max
+        ? { path, data: toBase64(originalBytes) }
+        : [],
+    ),
+  };
   if (mounted.peek().sources !== folders.peek()) return upload;
   const { hiddenFiles, folderPaths } = mounted.peek();
   return {
@@ -135,6 +155,18 @@ export function isMounted(path: string): boolean {
   const isInMount = current.value.origin.mounted.includes(path) || mounts.some((mount) => isWithin(path, mount.path));
   return isInMount && !used.includes(path);
 }
+
+/** The mounted folders that can take a new file, with their subfolders. */
+export const mountedFolders = computed(() => {
+  const { origin, content } = current.value;
+  const paths = [...files.value, ...folderFiles.value].map(({ path }) => path);
+  const mounts = (lastCheck.value?.checked?.mounts ?? []).map(({ path }) => path);
+  const isOmitted = (folder: string): boolean =>
+    origin.omittedMounts.some((omitted) => isWithin(folder, omitted)) &&
+    !content.checkout &&
+    !mounted.value.folderPaths.includes(folder);
+  return listMountedFolders(mounts, paths).filter((folder) => !isOmitted(folder));
+});
 
 /**
  * Asks the server to check the draft after each change. `complete` adds the files that the result calls for, as long as
@@ -188,11 +220,13 @@ export function putFile(next: DraftFile): void {
   setFiles(index < 0 ? [...files.peek(), next] : files.peek().with(index, next));
 }
 
-export function removeFile({ path }: DraftFile): void {
+export function removeFile(removed: DraftFile): void {
   replace((draft) => {
     const { content } = draft;
-    const remaining = content.files.filter((file) => file.path !== path);
-    const deleted = [...new Set([...content.deleted, path])];
+    const remaining = content.files.filter(({ path }) => path !== removed.path);
+    const deleted = content.deleted.some(({ path }) => path === removed.path)
+      ? content.deleted
+      : [...content.deleted, removed];
     return { ...draft, content: { ...content, files: remaining.length > 0 ? remaining : [BLANK_FILE], deleted } };
   });
 }
@@ -208,7 +242,8 @@ export function startOver(): void {
 
 /** Opens the draft of a stack, or with "" that of a new stack. It is empty unless the user has left changes in it. */
 export function open(stack: string): void {
-  const kept = new Map([...drafts.peek()].filter(([, draft]) => getDraftStatus(draft) !== 'saved'));
+  const unsaved = new Map([...drafts.peek()].filter(([, draft]) => getDraftStatus(draft) !== 'saved'));
+  const kept = withFormHandedOver(unsaved);
   batch(() => {
     drafts.value = kept;
     optionsByStack.value = new Map([...optionsByStack.peek()].filter(([key]) => kept.has(key)));

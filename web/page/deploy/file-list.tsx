@@ -26,7 +26,7 @@ import { FilePicker } from './file-picker.js';
 import * as draft from './draft.js';
 import { createDraftFile, withFileMovedUp, type DraftFile } from './files.js';
 import { createPickedFolder } from './folder.js';
-import { importFiles, importFileAs, listUnusedFolders } from './import-files.js';
+import { importFiles, importFileAs, importFilesInto, listUnusedFolders } from './import-files.js';
 
 export function FileList() {
   const draftFiles = draft.files.value;
@@ -79,9 +79,7 @@ export function FileList() {
       </ul>
       <div class="deploy-add column tight">
         <div class="row">
-          <FilePicker mode="files" icon={Plus} onFiles={(files) => void importFiles(files)}>
-            Add files
-          </FilePicker>
+          <AddFiles />
           <FilePicker
             mode="folder"
             icon={FolderOpen}
@@ -106,6 +104,38 @@ export function FileList() {
         )}
       </div>
     </Card>
+  );
+}
+
+/** A browser tells only the name of a picked file, so the user chooses its folder. */
+function AddFiles() {
+  const [chosen, setChosen] = useState('');
+  const folders = draft.mountedFolders.value;
+  const folder = folders.includes(chosen) ? chosen : '';
+  return (
+    <div class={folders.length > 0 ? 'row deploy-new' : 'row'}>
+      <FilePicker
+        mode="files"
+        icon={Plus}
+        onFiles={(files) => void (folder === '' ? importFiles(files) : importFilesInto(folder, files))}
+      >
+        Add files
+      </FilePicker>
+      {folders.length > 0 && (
+        <select
+          aria-label="Folder for added files"
+          value={folder}
+          onChange={({ currentTarget }) => setChosen(currentTarget.value)}
+        >
+          <option value="">to the project</option>
+          {folders.map((path) => (
+            <option key={path} value={path}>
+              to {path}/
+            </option>
+          ))}
+        </select>
+      )}
+    </div>
   );
 }
 

@@ -6,6 +6,9 @@ import {
   BLANK_FILE,
   createDraftFile,
   findDefaultComposeFiles,
+  listMountedFolders,
+  toEditedFile,
+  toUploadedFile,
   withPickedFiles,
   withFileMovedUp,
   withExpectedPaths,
@@ -42,6 +45,15 @@ test('files: a chosen file gets the path that the stack asks for, unless that wo
   assert.deepEqual(shown(all), ['secrets/key', 'used', 'twice', 'sub/base.yml']);
   const renewed = withPickedFiles(all, [file('key', 'new')]);
   assert.deepEqual([shown(renewed), renewed[0]?.content], [shown(all), { text: 'new' }]);
+});
+
+test('files: a file that is picked for a mounted folder is an edit of that folder', () => {
+  const paths = ['compose.yml', 'html/old/page', 'site.conf', 'secrets/key'];
+  assert.deepEqual(listMountedFolders(['html', 'site.conf', 'new', '../up'], paths), ['html', 'html/old', 'new']);
+  const originals = [undefined, file('html/a', 'old')].map(
+    (replaced) => toUploadedFile(toEditedFile(file('html/a'), replaced)).original,
+  );
+  assert.deepEqual(originals, [null, btoa('old')]);
 });
 
 test('files: any bytes arrive as they are', () => {

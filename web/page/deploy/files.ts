@@ -123,6 +123,24 @@ export function withPickedFiles(
   return result;
 }
 
+/** Returns the `mounts` that are no files, and the folders in them that have one of the files at `paths`. */
+export function listMountedFolders(mounts: readonly string[], paths: readonly string[]): string[] {
+  const parents = paths.map((path) => path.slice(0, Math.max(0, path.lastIndexOf('/'))));
+  const isMountedFolder = (folder: string): boolean =>
+    !['', '.'].includes(folder) &&
+    !paths.includes(folder) &&
+    isWithin(folder, '.') &&
+    mounts.some((mount) => isWithin(folder, mount));
+  return [...new Set([...mounts, ...parents])].filter(isMountedFolder).sort();
+}
+
+/** The project lacks a file that the user picks for one of its folders, so it counts as typed: a patch has it. */
+export const toEditedFile = ({ path, bytes, content }: DraftFile, replaced: DraftFile | undefined): DraftFile => ({
+  ...(replaced ?? { ...createDraftFile(path, new Uint8Array()), source: 'editor' }),
+  bytes,
+  content,
+});
+
 /**
  * Moves unused files to the paths that the Compose files expect. For example, "password.txt" becomes
  * "secrets/password.txt" if that is the only missing file of this name. In an edit, the file of a secret is optional, and

@@ -14,11 +14,12 @@ import {
   looksLikeCompose,
   findDefaultComposeFiles,
   findUploadLimitError,
+  toEditedFile,
   withExpectedPaths,
   withPickedFiles,
   type DraftFile,
 } from './files.js';
-import { readBytes, type LocalFolder } from './folder.js';
+import { joinPath, readBytes, type LocalFolder } from './folder.js';
 import { listCandidatePaths, readMountedFiles, type MountedFiles } from './mounted-files.js';
 
 type UnreadFile = readonly [path: string, file: File];
@@ -108,6 +109,29 @@ export async function importFileAs(path: string, file: File): Promise<void> {
   for (const added of await readWithinLimits([[path, file]], draft.files.value)) draft.putFile(added);
 }
 
+/** Adds files to a mounted folder, where they replace those of the same names. */
+export async function importFilesInto(folder: string, picked: readonly File[]): Promise<void> {
+  draft.importError.value = '';
+  const stack = draft.openStack.value;
+  const added = await readWithinLimits(
+    picked.map((file) => [joinPath(folder, file.name), file]),
+    draft.files.value,
+  );
+  if (stack !== draft.openStack.value) return;
+  draft.replace((old) => {
+    const { files, deleted } = old.content;
+    const known = [...files, ...draft.folderFiles.value, ...deleted];
+    const edited = added.map((file) =>
+      toEditedFile(
+        file,
+        known.find(({ path }) => path === file.path),
+      ),
+    );
+    const others = files.filter(({ path }) => !added.some((file) => file.path === path));
+    return { ...old, content: withFiles(old, [...others, ...edited]) };
+  });
+}
+
 /** The folders that have given a file that the Compose files read. */
 const searchedWithSuccess = new WeakSet<LocalFolder>();
 
@@ -120,7 +144,7 @@ export function listUnusedFolders(): LocalFolder[] {
 
 async function findMissingFile(path: string): Promise<UnreadFile[]> {
   const { folders, checkout, deleted } = draft.current.value.content;
-  for (const folder of deleted.includes(path) ? [] : folders) {
+  for (const folder of deleted.some((file) => file.path === path) ? [] : folders) {
     const [found] = await findFilesInFolder(folder, listCandidatePaths(folder, path, folder === checkout));
     if (!found) continue;
     searchedWithSuccess.add(folder);

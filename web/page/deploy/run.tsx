@@ -7,6 +7,7 @@ import { FlaskConical, Rocket } from 'lucide-preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import type { DeployProgressLine } from '../../../client/stack/progress-lines.js';
 import type { UploadDeployRequest, SubmittedDeploy } from '../../protocol/deploy.js';
+import { AdviceText, PlanOptions } from '../actions/advice.js';
 import { resultToast } from '../actions/confirmation.js';
 import { ActionFlow, type ActionFlowState, type ActionServer, type RunFailure } from '../actions/flow.js';
 import { isNameConfirmed, NameConfirmation } from '../actions/name-confirmation.js';
@@ -20,9 +21,14 @@ import { Button, LinkButton } from '../ui/button.js';
 import { Dialog } from '../ui/dialog.js';
 import { Loading } from '../ui/states.js';
 import { Notice } from '../ui/status.js';
-import { Sentence } from '../ui/text.js';
 
 const LOG_LINES_MAX = 20;
+const OPTION_LABELS = {
+  '--prune': 'Prune',
+  '--no-backup': 'No backup',
+  '--rollback-on-failure': 'Roll back on failure',
+  '--rehearse': 'Rehearse on a copy',
+};
 
 export interface DeployDialogProps {
   stack: string;
@@ -125,30 +131,32 @@ export function DeployDialog(props: DeployDialogProps) {
   );
   return (
     <Dialog title={`Deploy ${stack}`} onClose={onClose} footer={footer}>
-      {runFailure && (
-        <div role="alert">
-          <Notice tone={runFailure.kind === 'refused' ? 'bad' : 'warn'}>
-            <Sentence text={runFailure.message} /> {FAILURE_HINTS[runFailure.kind]}
-          </Notice>
-        </div>
-      )}
-      {hasBegun ? (
-        <SubmittedDeployView lines={lines.value} stored={result} />
-      ) : planError !== undefined ? (
-        <div role="alert">
-          <Notice tone="bad">
-            <Sentence text={planError} />
-          </Notice>
-        </div>
-      ) : plan && phase !== 'planning' ? (
-        <>
-          <PlanImpact plan={plan} />
-          <NameConfirmation plan={plan} typedName={typedName} onText={setTypedName} />
-          <PlanView plan={plan} />
-        </>
-      ) : (
-        <Loading lines={5} />
-      )}
+      <PlanOptions.Provider value={hasBegun ? undefined : OPTION_LABELS}>
+        {runFailure && (
+          <div role="alert">
+            <Notice tone={runFailure.kind === 'refused' ? 'bad' : 'warn'}>
+              <AdviceText text={runFailure.message} /> {FAILURE_HINTS[runFailure.kind]}
+            </Notice>
+          </div>
+        )}
+        {hasBegun ? (
+          <SubmittedDeployView lines={lines.value} stored={result} />
+        ) : planError !== undefined ? (
+          <div role="alert">
+            <Notice tone="bad">
+              <AdviceText text={planError} />
+            </Notice>
+          </div>
+        ) : plan && phase !== 'planning' ? (
+          <>
+            <PlanImpact plan={plan} />
+            <NameConfirmation plan={plan} typedName={typedName} onText={setTypedName} />
+            <PlanView plan={plan} />
+          </>
+        ) : (
+          <Loading lines={5} />
+        )}
+      </PlanOptions.Provider>
     </Dialog>
   );
 }
@@ -182,7 +190,7 @@ function SubmittedDeployView({
         ({ kind, text }, index) =>
           (kind === 'note' || kind === 'warning') && (
             <Notice key={index} tone={kind === 'warning' ? 'warn' : 'idle'}>
-              <Sentence text={text} />
+              <AdviceText text={text} />
             </Notice>
           ),
       )}

@@ -5,6 +5,8 @@
 import { SIGN_IN_PATH, type SignInResponse } from '../../protocol/messages.js';
 
 const STORAGE_KEY = 'swarm-ts.token';
+/** Begins the keys of what a sign-out deletes too. */
+export const USER_DATA_PREFIX = 'swarm-ts.user.';
 
 export const getStoredToken = (): string | null => localStorage.getItem(STORAGE_KEY);
 
@@ -32,7 +34,9 @@ export const checkToken = (token: string): Promise<SignInResult> => sendSignInRe
 
 export async function signOut(token: string): Promise<SignInResult> {
   const result = await sendSignInRequest('DELETE', token);
-  if (result.is !== 'failed') localStorage.removeItem(STORAGE_KEY);
+  if (result.is === 'failed') return result;
+  for (const key of Object.keys(localStorage))
+    if (key === STORAGE_KEY || key.startsWith(USER_DATA_PREFIX)) localStorage.removeItem(key);
   return result;
 }
 

@@ -3,12 +3,13 @@ import { formatBytes } from '../../../lib/format.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { isWithin } from '../../../lib/relative-paths.js';
-import { looksBinary } from '../../../model/project/manifest.js';
+import { isEnvFile, looksBinary } from '../../../model/project/manifest.js';
 import { hasPrivateKey, isSmallTextFile } from '../../../model/project/mounted-files.js';
 import { findDeploySources } from '../../../model/revision/sources.js';
 import { getRevisionDisplayState, listRevisionsSinceRemoval } from '../../../model/revision/stack-history.js';
 import { fitsStackFilesLimit } from '../../../model/stack/definition.js';
-import { recordEdit, type StackContent } from '../../../model/stack/edit.js';
+import { listChangedFiles, recordEdit, type StackContent } from '../../../model/stack/edit.js';
+import { decodeStoredText } from '../../../model/stored-text.js';
 import { DEFAULT_ENV_FILE } from '../../../model/variables/names.js';
 import type { StackEdit } from '../../../proto/gen/swarm/v1/StackEdit.js';
 import type { StackFiles } from '../../../proto/gen/swarm/v1/StackFiles.js';
@@ -17,6 +18,7 @@ import type { FileChange } from '../../../client/stack/edited-mounts.js';
 import type { StoredStackFiles } from '../../../client/stack/stored-files.js';
 import { listOwnVariables } from '../../../stackfiles/capture.js';
 import { getSubpath } from '../../../stackfiles/project-files/paths.js';
+import { parseDotenv } from '../../../stackfiles/variables/dotenv.js';
 import type { EditableStack, StackUpload, UndoneEdit, UploadCheckResult } from '../../protocol/deploy.js';
 import { computeBasis } from '../actions/basis.js';
 import type { ValidUpload } from './read-upload.js';
@@ -41,7 +43,7 @@ export function toEditableStack(stored: StoredStackFiles, services: readonly Ser
     mounted,
     omittedMounts,
     hostMounts: listHostMounts(definition.files.folder, services),
-    edited: edit ? [...edit.originals.map(({ path }) => path), ...edit.variables] : [],
+    edited: edit ? [...listChangedFiles(edit).map(({ path }) => path), ...edit.variables] : [],
     readsEnvFile: !definition.files.ignores_env_file,
   };
 }
@@ -101,7 +103,9 @@ export function compareUpload(
   const uploaded = new Map(upload.files.map(({ path, data }) => [path, Buffer.from(data, 'base64')]));
   const isOnlyMounted = (path: string): boolean =>
     !used.includes(path) && read.mounts.some((mount) => isWithin(path, mount.path));
-  const { kept, added, deleted } = compareMountedFiles(stored, upload, uploaded, isOnlyMounted);
+  // An env file has values that the stack may never have seen, so no patch may delete it.
+  const deleted = (upload.deleted ?? []).filter((path) => !uploaded.has(path) && !isEnvFile(path));
+  const { kept, added } = compareMountedFiles(stored, upload, { uploaded, deleted }, isOnlyMounted);
   const editedOnDisk = upload.files.filter(
     ({ path, original }) => original !== undefined && isFromFolder(upload, path),
   );
@@ -118,17 +122,34 @@ export function compareUpload(
     files: new Map([...kept, ...[...uploaded].filter(isRecorded)]),
     variables: stackFiles ? listOwnVariables(stackFiles) : Object.fromEntries(env),
   };
-  const step = recordEdit(before, content, author, null, deleted);
+  const step = recordEdit(
+    before,
+    content,
+    author,
+    null,
+    deleted.filter((path) => !isFromFolder(upload, path)),
+  );
+  const deletedOnRecord = deleted.filter((path) => {
+    if (!isFromFolder(upload, path)) return true;
+    const { data } = upload.deletedFromDisk?.find((file) => file.path === path) ?? {};
+    const isKnown = isOnlyMounted(path) || before.files.has(path);
+    return data !== undefined && isKnown && isShownInEditor(path, Buffer.from(data, 'base64'));
+  });
+  // The record has no content for these, but it tells that a deploy from the checkout may undo something.
+  const unstored = [...added.keys(), ...editedOnDisk.map(({ path }) => path), ...deleted].filter((path) => {
+    const isNeeded = isOnlyMounted(path) || (used.includes(path) && path !== DEFAULT_ENV_FILE);
+    return isNeeded && !content.files.has(path) && !deletedOnRecord.includes(path);
+  });
   const fileChanges = step.originals.flatMap(({ path, data, is_missing }) =>
     is_missing || isFromFolder(upload, path) ? [] : { path, before: data, after: content.files.get(path) },
   );
   return {
     content,
-    changed: stored ? listChanges(step, content) : [],
+    changed: stored ? listChanges(step) : [],
     fileChanges: [...fileChanges, ...[...added].map(([path, after]) => ({ path, before: undefined, after }))],
     record:
       stored || upload.isCheckout
-        ? recordSinceOrigin(stored, upload, { content, deleted, env }, author)
+        ? recordSinceOrigin(stored, upload, { content, deleted: deletedOnRecord, unstored, env }, author)
         : { originals: [], variables: [], author },
     isRecordComplete: stored?.edit !== null || upload.isCheckout === true,
     leftOut: [...uploaded].flatMap(([path, data]) => {
@@ -144,11 +165,10 @@ const isShownInEditor = (path: string, data: Buffer): boolean =>
 function compareMountedFiles(
   stored: StoredStackFiles | undefined,
   upload: StackUpload,
-  uploaded: ReadonlyMap<string, Buffer>,
+  { uploaded, deleted }: { uploaded: ReadonlyMap<string, Buffer>; deleted: readonly string[] },
   isOnlyMounted: (path: string) => boolean,
-): { kept: Map<string, Buffer>; added: Map<string, Buffer>; deleted: string[] } {
+): { kept: Map<string, Buffer>; added: Map<string, Buffer> } {
   const shown = (stored?.mountedFiles ?? []).filter(({ path }) => !isFromFolder(upload, path));
-  const deleted = shown.flatMap(({ path }) => (upload.deleted?.includes(path) && !uploaded.has(path) ? path : []));
   const kept = new Map(
     shown.flatMap(({ path, data }) => (deleted.includes(path) ? [] : [[path, uploaded.get(path) ?? data] as const])),
   );
@@ -163,26 +183,31 @@ function compareMountedFiles(
     !isFromFolder(upload, path) &&
     !stored.content.files.has(path) &&
     !stored.omittedMounts.some((omitted) => isWithin(path, omitted));
-  return { kept, deleted, added: new Map([...uploaded].filter(([path]) => isOnlyMounted(path) && isNew(path))) };
+  return { kept, added: new Map([...uploaded].filter(([path]) => isOnlyMounted(path) && isNew(path))) };
 }
 
-const listChanges = ({ originals, variables }: StackEdit, content: StackContent): UploadEdit['changed'] => [
-  ...originals.map(({ path: name, is_missing }) => {
-    const verb = is_missing ? 'create' : content.files.has(name) ? 'update' : 'remove';
+const listChanges = (step: StackEdit): UploadEdit['changed'] => [
+  ...listChangedFiles(step).map(({ path: name, is_missing, is_deleted }) => {
+    const verb = is_missing ? 'create' : is_deleted ? 'remove' : 'update';
     return { name, kind: 'file', verb } as const;
   }),
-  ...variables.map((name) => ({ name, kind: 'variable', verb: 'update' }) as const),
+  ...step.variables.map((name) => ({ name, kind: 'variable', verb: 'update' }) as const),
 ];
 
 /** A folder is a checkout, so the record of its files starts again at what the user's disk has. */
 function recordSinceOrigin(
   stored: StoredStackFiles | undefined,
   upload: StackUpload,
-  { content, deleted, env }: { content: StackContent; deleted: string[] } & Pick<ValidUpload, 'env'>,
+  {
+    content,
+    deleted,
+    unstored,
+    env,
+  }: { content: StackContent; deleted: string[]; unstored: string[] } & Pick<ValidUpload, 'env'>,
   author: string,
 ): StackEdit {
   const { files, variables } = stored?.content ?? NO_CONTENT;
-  const onDisk = upload.files.flatMap(({ path, data, original = data }) =>
+  const onDisk = [...upload.files, ...(upload.deletedFromDisk ?? [])].flatMap(({ path, data, original = data }) =>
     isFromFolder(upload, path) && original !== null ? [[path, Buffer.from(original, 'base64')] as const] : [],
   );
   const origin = new Map([...[...files].filter(([path]) => !isFromFolder(upload, path)), ...onDisk]);
@@ -191,7 +216,26 @@ function recordSinceOrigin(
     originals: stored.edit.originals.filter(({ path }) => !isFromFolder(upload, path)),
   };
   const record = recordEdit({ files: origin, variables }, content, author, earlier, deleted);
-  return upload.isCheckout ? { ...record, variables: record.variables.filter((name) => env.has(name)) } : record;
+  const originals = [
+    ...record.originals.filter(({ path }) => !unstored.includes(path)),
+    ...[...new Set(unstored)].map((path) => ({ path, data: Buffer.alloc(0), is_missing: false, is_deleted: false })),
+  ];
+  if (!upload.isCheckout) return { ...record, originals };
+  const typed = record.variables.filter((name) => env.has(name));
+  const envFile = upload.files.find(({ path }) => path === DEFAULT_ENV_FILE);
+  const inEnvFile = content.files.has(DEFAULT_ENV_FILE)
+    ? []
+    : listChangedVariables(origin.get(DEFAULT_ENV_FILE), envFile && Buffer.from(envFile.data, 'base64'));
+  return { ...record, originals, variables: [...new Set([...typed, ...inEnvFile])].sort() };
+}
+
+/** Compares two versions of an env file. */
+function listChangedVariables(...versions: [Buffer | undefined, Buffer | undefined]): string[] {
+  const [before = {}, after = {}] = versions.map((data) => {
+    const decoded = decodeStoredText(data ?? Buffer.alloc(0));
+    return Object.fromEntries(parseDotenv('text' in decoded ? decoded.text : '', {}).variables);
+  });
+  return Object.keys({ ...before, ...after }).filter((name) => before[name] !== after[name]);
 }
 
 /** Without a record of the earlier edits, the new one would pass for all that a checkout lacks. */

@@ -81,10 +81,7 @@ test('folders: an edit adds and deletes mounted files, and fills a new mount', a
   await deploy(
     withFile(withFile({ ...opened, files, deleted: ['html/old/page'] }, 'html/a/b', 'b\n'), 'more/c', 'c\n'),
   );
-  const patch = await stack('export --patch shop');
-  assert.match(patch, /lacks the change of html\/old\/page, since it was deleted/);
-  execFileSync('git', ['apply'], { cwd: path, input: patch.replace(/^Warning.*\n/gm, '') });
-  rmSync(join(path, 'html/old'), { recursive: true });
+  execFileSync('git', ['apply'], { cwd: path, input: await stack('export --patch shop') });
   assert.match(await stack('deploy --dry-run shop'), UNCHANGED);
 });
 
@@ -103,8 +100,8 @@ test('folders: the download has the draft, no hidden value, and nothing outside 
   const { data } = await tab.ask('deploy.archive', uploadOf(files, { variables: 'TAG=1\nKEY=(hidden)' }));
   const { path, read } = checkout({ marker: '' });
   execFileSync('tar', ['-xz'], { cwd: path, input: Buffer.from(data, 'base64') });
-  assert.deepEqual(readdirSync(path).sort(), ['.env', '_outside', 'compose.yaml', 'conf', 'marker']);
-  assert.deepEqual(['.env', 'conf/a', '_outside/b', '_outside/_git/config'].map(read), [
+  assert.deepEqual(readdirSync(path).sort(), ['_outside', 'compose.yaml', 'conf', 'marker', 'stack-variables.env']);
+  assert.deepEqual(['stack-variables.env', 'conf/a', '_outside/b', '_outside/_git/config'].map(read), [
     'TAG=1\n# KEY=(hidden)\n',
     'a',
     'b',

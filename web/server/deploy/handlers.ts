@@ -5,13 +5,14 @@
  * returns the files of the last deploy, for an edit.
  */
 import * as v from 'valibot';
+import { SwarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
-import { createStackPatch } from '../../../model/stack/patch.js';
+import { createStackPatch, type FileEdit } from '../../../model/stack/patch.js';
 import { fetchStackHistory } from '../../../client/history.js';
 import { deploy } from '../../../client/stack/deploy.js';
 import { formatDeployProgress } from '../../../client/stack/progress-lines.js';
 import { fetchStoredFiles } from '../../../client/stack/stored-files.js';
-import type { DeployCalls, StackUpload } from '../../protocol/deploy.js';
+import type { DeployCalls, PatchedFile, StackUpload } from '../../protocol/deploy.js';
 import { checkBasis } from '../actions/basis.js';
 import { withoutCancellation } from '../context.js';
 import { defineQuery, nameSchema, type CallHandlerMap, type InputSchema } from '../call-handler.js';
@@ -35,22 +36,30 @@ const fileSchema = v.object({
   original: v.exactOptional(v.nullable(v.string())),
   isTruncated: v.exactOptional(v.literal(true)),
 });
-const uploadSchema: InputSchema<StackUpload> = v.object({
+const filesSchema = v.pipe(
+  v.array(fileSchema),
+  v.maxLength(ENTRIES_MAX),
+  v.check(
+    (files) => files.reduce((sum, { data }) => sum + Buffer.byteLength(data, 'base64'), 0) <= BYTES_MAX,
+    `they have more than ${BYTES_MAX} bytes`,
+  ),
+);
+const uploadFields = {
   folders: pathsSchema,
   deleted: pathsSchema,
+  deletedFromDisk: v.exactOptional(filesSchema),
   isCheckout: v.exactOptional(v.literal(true)),
-  files: v.pipe(
-    v.array(fileSchema),
-    v.maxLength(ENTRIES_MAX),
-    v.check(
-      (files) => files.reduce((sum, { data }) => sum + Buffer.byteLength(data, 'base64'), 0) <= BYTES_MAX,
-      `they have more than ${BYTES_MAX} bytes`,
-    ),
-  ),
+  files: filesSchema,
   compose: v.pipe(v.array(pathSchema), v.nonEmpty(), v.maxLength(FILES_MAX)),
   variables: v.pipe(v.string(), v.maxLength(limits.stack_files_bytes_max)),
   name: v.pipe(v.string(), v.maxLength(512), v.trim()),
   base: v.exactOptional(v.pipe(v.string(), v.maxLength(1_024))),
+};
+const uploadSchema: InputSchema<StackUpload> = v.object(uploadFields);
+const patchedFileSchema = v.object({ path: pathSchema, before: v.nullable(v.string()), after: v.nullable(v.string()) });
+const patchSchema = v.object({
+  ...uploadFields,
+  earlier: v.exactOptional(v.pipe(v.array(patchedFileSchema), v.maxLength(ENTRIES_MAX))),
 });
 const deployFields = {
   upload: uploadSchema,
@@ -59,6 +68,18 @@ const deployFields = {
   skipBackup: v.exactOptional(v.boolean()),
   rehearse: v.exactOptional(v.boolean()),
 };
+
+const toPatchedFile = ({ path, before, after }: FileEdit): PatchedFile => ({
+  path,
+  before: before?.toString('base64') ?? null,
+  after: after?.toString('base64') ?? null,
+});
+
+const fromPatchedFile = ({ path, before, after }: PatchedFile): FileEdit => ({
+  path,
+  before: before === null ? undefined : Buffer.from(before, 'base64'),
+  after: after === null ? undefined : Buffer.from(after, 'base64'),
+});
 
 export const deployHandlers: CallHandlerMap<DeployCalls> = {
   'deploy.stored': defineQuery(
@@ -78,20 +99,27 @@ export const deployHandlers: CallHandlerMap<DeployCalls> = {
       };
     },
   ),
-  'deploy.archive': defineQuery('deploy', uploadSchema, async (upload) => ({
-    data: (await packUpload(upload)).toString('base64'),
-  })),
-  'deploy.patch': defineQuery('deploy', uploadSchema, async (upload, context) => {
+  'deploy.archive': defineQuery('deploy', uploadSchema, async (upload, context) => {
+    // The download also rescues a draft that cannot be deployed, such as that of a removed stack.
+    const read = await readStack(upload, context, { withMountedFiles: true }).catch((error: unknown) => {
+      if (!(error instanceof SwarmError)) throw error;
+      return undefined;
+    });
+    return { data: (await packUpload(upload, read)).toString('base64') };
+  }),
+  'deploy.patch': defineQuery('deploy', patchSchema, async ({ earlier = [], ...upload }, context) => {
     const { edited, storedFiles } = await readValidStack(upload, context);
-    if (!storedFiles) return { text: '', warnings: [] };
-    const { text, warnings } = createStackPatch(edited.record, edited.content);
+    if (!storedFiles) return { text: '', warnings: [], files: [], isContinuation: false };
+    const { record, content } = edited;
+    const { text, warnings, edits } = createStackPatch(record, content, { edits: earlier.map(fromPatchedFile) });
+    const isContinuation = earlier.length > 0 && text !== createStackPatch(record, content).text;
     if (identifyStoredFiles(storedFiles) !== upload.base)
       warnings.unshift('the stack has got other files since you opened these. The patch undoes that change');
     if (!edited.isRecordComplete)
       warnings.push(
         'the patch lacks the edits that are already deployed, since their originals are not stored. Download the files instead',
       );
-    return { text, warnings };
+    return { text, warnings, files: edits.map(toPatchedFile), isContinuation };
   }),
   'deploy.check': defineQuery(
     'deploy',

@@ -3,6 +3,7 @@ import { posix } from 'node:path';
 import { isWithin } from '../../../lib/relative-paths.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { maskValue } from '../../../model/access/passwords.js';
+import { STACK_LABEL } from '../../../model/labels.js';
 import { findDeploySources } from '../../../model/revision/sources.js';
 import { fetchStackHistory } from '../../../client/history.js';
 import { listUnstoredFileWarnings } from '../../../client/stack/file-warnings.js';
@@ -16,11 +17,12 @@ import { resolveProjectFiles } from '../../../stackfiles/project-files/resolve.j
 import type { ActionPlan, PlannedChange } from '../../protocol/actions.js';
 import type { StackUpload, UploadDeployRequest } from '../../protocol/deploy.js';
 import { formatSwarmCommand } from '../actions/action-handler.js';
+import { computeBasis } from '../actions/basis.js';
 import { buildStackPlan } from '../actions/stack-plan.js';
 import type { WebUiCallContext } from '../context.js';
 import { identifyStoredFiles, isFromFolder, withEditRecord, type UploadEdit } from './edit.js';
 import { fromProjectMessage } from './project-transfer.js';
-import { readValidStack, type ValidStack } from './read-stack.js';
+import { fetchDeclaredName, readValidStack, type ValidStack } from './read-stack.js';
 import { createUploadedMounts } from './uploaded-mounts.js';
 
 /** Returns the deploy twice: `plan` for the user to review, and `planned` for its execution. */
@@ -31,12 +33,13 @@ export async function prepareDeploy(
   const read = await readValidStack(request.upload, context);
   const { checked, ready, edited, storedFiles } = read;
   const { planned, warnings } = await planUpload(request, read, context);
-  const plan = await buildStackPlan(
+  const stackPlan = await buildStackPlan(
     context,
     planned,
     storedFiles ? '' : formatDeployCommand(request, checked.name, ready.env),
     { rollbackOnFailure: request.rollbackOnFailure, skipBackup: request.skipBackup },
   );
+  const plan = await withNameCheck(stackPlan, read, planned, context);
   const changes = [...plan.changes, ...listTextChanges(edited)];
   const isNothing = changes.length === 0;
   const isTextOnly = plan.isNothing && !isNothing;
@@ -60,6 +63,28 @@ export async function prepareDeploy(
         ...plan.warnings,
       ],
     },
+  };
+}
+
+/**
+ * The field Name overrides the name in the files, and may be left over from other files. One project may run under
+ * several names, so a stack whose own files declare the same name needs no confirmation.
+ */
+async function withNameCheck(
+  plan: ActionPlan,
+  { checked: { name: stack }, declaredName = stack }: ValidStack,
+  { services, history }: PlannedDeploy,
+  context: WebUiCallContext,
+): Promise<ActionPlan> {
+  if (declaredName === stack || declaredName === (await fetchDeclaredName(context, stack))) return plan;
+  const mismatch = `these files name the stack ${declaredName}`;
+  const exists = history.revisions.length > 0 || services.some(({ spec }) => spec.labels[STACK_LABEL] === stack);
+  if (!exists) return { ...plan, warnings: [`${mismatch}, but will be deployed as ${stack}`, ...plan.warnings] };
+  return {
+    ...plan,
+    losses: [`${mismatch}, but this deploy replaces stack ${stack} with them`, ...plan.losses],
+    nameToConfirm: stack,
+    basis: computeBasis([plan.basis, declaredName]),
   };
 }
 

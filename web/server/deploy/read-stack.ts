@@ -11,7 +11,7 @@ import { fetchDeployedStack } from '../../../stackfiles/project-files/resolve.js
 import { NO_VARIABLES } from '../../../stackfiles/variables/stored.js';
 import type { StackUpload } from '../../protocol/deploy.js';
 import type { WebUiCallContext } from '../context.js';
-import { compareUpload, type UploadEdit } from './edit.js';
+import { compareUpload, toEditableStack, type UploadEdit } from './edit.js';
 import type { UploadReadResult, ValidUpload } from './read-upload.js';
 import { readUploadIsolated } from './reader.js';
 import type { DeployedEntries } from './uploaded-mounts.js';
@@ -21,7 +21,7 @@ interface ReadOptions {
   withMountedFiles: boolean;
 }
 
-interface ReadStack extends UploadReadResult {
+export interface ReadStack extends UploadReadResult {
   stored: VariableList;
   /** Empty if the upload sends no mount whole. */
   deployed: DeployedEntries;
@@ -52,6 +52,13 @@ export async function readValidStack(upload: StackUpload, context: WebUiCallCont
     ready,
     edited: compareUpload(storedFiles, upload, { ...ready, used, mounts }, context.user.name),
   };
+}
+
+/** Returns the name that the stack's stored files declare. It differs from the stack's if a deploy has overridden it. */
+export async function fetchDeclaredName(context: WebUiCallContext, stack: string): Promise<string | undefined> {
+  const options = { withMountedFiles: false };
+  const storedFiles = await fetchStoredFiles(context, stack, options);
+  return storedFiles && (await readEdit(toEditableStack(storedFiles, []).upload, context, options)).declaredName;
 }
 
 async function fetchDeployed(context: WebUiCallContext, stack: string, isNeeded: boolean): Promise<DeployedEntries> {

@@ -60,6 +60,8 @@ export interface UploadReadResult {
    * missing (`wanted`). `more` counts the errors and warnings that are left out.
    */
   checked: UploadCheckResult;
+  /** As in `ExaminedStack`. */
+  declaredName?: string | undefined;
   /** Set if the stack can be deployed. */
   ready?: ValidUpload;
 }
@@ -113,7 +115,8 @@ export function readUpload(upload: UploadToRead): UploadReadResult {
     mounts: mounts.filter(({ path }) => path.length <= limits.page_path_max).slice(0, limits.page_stack_paths_max),
     wanted: wanted.filter(({ path }) => path.length <= limits.page_path_max).slice(0, limits.page_upload_files_max),
   };
-  if (!parsedStack || !project || sizeError) return { checked };
+  const declaredName = parsedStack?.declaredName && truncateToBytes(parsedStack.declaredName, DIAGNOSTIC_BYTES_MAX);
+  if (!parsedStack || !project || sizeError) return { checked, declaredName };
   // The field's variables are left out: they are no shell, and have been compared with the stored ones.
   const localValues = findLocalValues(
     { ...createFileAccess(files), env: {}, ...selectEnvFiles(upload, files) },
@@ -129,6 +132,7 @@ export function readUpload(upload: UploadToRead): UploadReadResult {
   const { builds, captureFiles } = parsedStack;
   return {
     checked,
+    declaredName,
     ready: { project, builds, top, ignoreTable, env, localValues, absent, mentions, stackFiles: captureFiles() },
   };
 }
