@@ -106,9 +106,14 @@ test('managers: they join and leave while every container runs on', async (t) =>
   await chapter('a job with a schedule runs on time, even if the leader is lost in the meantime', async () => {
     const schedule = ['--mode', 'replicated-job', '--schedule', '* * * * *'];
     const create = ['service', 'create', '--name', 'backup', ...schedule, 'busybox', 'date'];
-    assert.match((await cluster.trySwarm(...create)).stderr, /^backup runs next at \d{4}-.*:00\.000Z$/m);
+    // If a minute begins before the command has ended, the command follows that run.
+    const { stderr } = await cluster.trySwarm(...create);
+    assert.match(stderr, /^(backup runs next at \d{4}-.*:00\.000Z|job complete)$/m);
     await cluster.lab.kill(await cluster.leader('h1'), 'swarmd');
-    await cluster.until('it has run', () => cluster.tasks('backup').some(({ status }) => status.state === 'complete'));
+    const lostAt = Date.now();
+    await cluster.until('it has run since', () =>
+      cluster.tasks('backup').some((task) => Date.parse(task.created_at) > lostAt && task.status.state === 'complete'),
+    );
     const tasks = cluster.tasks('backup');
     const minutes = new Set(tasks.map((task) => task.created_at.slice(0, 'YYYY-MM-DDThh:mm'.length)));
     assert.equal(tasks.length, minutes.size, 'once each minute');
