@@ -1,6 +1,4 @@
 /** Warns about the data that stays on a host when it leaves its swarm. Pure. */
-import { DAY } from '../../lib/clock.js';
-import { limits } from '../../lib/limits.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { BUILT_LABEL } from '../image/built.js';
 
@@ -55,7 +53,6 @@ export function describeHeldBackups(folder: string, { isLast }: { isLast: boolea
     : 'They may be the last of a lost host, and the swarm finds them if this host joins again';
   return (
     `the default backups in ${folder} stay on this host. ${wayBack}. ` +
-    `Any other swarm deletes them within ${limits.retired_repository_ms / DAY} days of finding them. ` +
-    `To delete them now: rm -r ${shellQuote(folder)}`
+    `No other swarm reads or deletes them. To delete them: rm -r ${shellQuote(folder)}`
   );
 }
