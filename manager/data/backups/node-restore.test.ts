@@ -95,7 +95,8 @@ test('node restore: it takes the backup whose age it has named, and not a later 
   await world.backUp();
   assert.notEqual(world.cluster.volume().backup_status.suspect, null);
   await setHostReachable(world, false);
-  await request(world);
+  const { warnings } = await request(world);
   await world.pass(MINUTE);
   assert.deepEqual(listData(world, world.runsOn), ['data rows']);
+  assert.match(warnings.join(), /data also has a newer backup of .* suspect.*"swarm volume restore --snapshot \w+ data"/);
 });

@@ -4,8 +4,10 @@
  */
 import { type Clock } from '../../../lib/clock.js';
 import { getErrorMessage, SwarmError, swarmError } from '../../../lib/errors.js';
+import { formatDockerBytes } from '../../../lib/human.js';
 import { generateId } from '../../../lib/id.js';
 import type { Random } from '../../../lib/random.js';
+import { shellQuote } from '../../../lib/shell-quote.js';
 import { isBeingRestored } from '../../../model/volume/activity.js';
 import { listRecoveryOptions } from '../../../model/volume/doubts.js';
 import { formatRecordName } from '../../../model/volume/host-folder.js';
@@ -17,6 +19,7 @@ import {
   predatesRecovery,
 } from '../../../model/volume/lost-data.js';
 import { awaitsFolderOfVolumeNode } from '../../../model/volume/lost-folders.js';
+import { truncateToSecond } from '../../../model/volume/spans.js';
 import { makeBackupChoice } from '../../../proto/blank.js';
 import type { RestoreNodesRequest } from '../../../proto/gen/swarm/v1/RestoreNodesRequest.js';
 import type { RestoreNodesResponse } from '../../../proto/gen/swarm/v1/RestoreNodesResponse.js';
@@ -70,7 +73,7 @@ export function planNodeRestore({ view, now, newId }: ReconcileContext, refs: re
     writers: [...Map.groupBy(volumes, ({ volume }) => volume.node_id).values()].flatMap((onNode) =>
       onNode.flatMap(({ volume }) => describeDownWriters(view, volume) ?? []).slice(0, 1),
     ),
-    warnings: [],
+    warnings: stacks.flatMap(({ stack }) => describeSuspectSet(view, stack)),
   };
   // The volumes of one task must get the same node, so each choice sees the earlier ones.
   const draft = createStoreDraft(view);
@@ -83,6 +86,7 @@ export function planNodeRestore({ view, now, newId }: ReconcileContext, refs: re
       draft.volumes.put(record);
       records.push(record);
       response.volumes.push({ volume: record, node: formatNodeName(view, node_id), loss: describeWorstLoss([lost]) });
+      response.warnings.push(...describeSuspectBackup(volume));
       const conversion = findLaterConversion(volume, lost.age, view);
       if (conversion !== undefined) response.warnings.push(`${conversion}. No set can take the whole stack back`);
     } catch (error) {
@@ -128,6 +132,25 @@ function chooseLastBackup(view: StoreView, volume: Volume): BackupChoice {
   // A database goes to the end of its WAL. After a recovery of the managers, the record may lack many backups.
   if (!suspect && (archive || predatesRecovery(volume, view))) return makeBackupChoice();
   return makeBackupChoice({ snapshot: findJointBackup(volume, view)?.snapshot ?? last_snapshot });
+}
+
+/** Data may have shrunk on purpose, and only its owner knows. */
+function describeSuspectBackup(volume: Volume): string[] {
+  const { suspect, restored } = volume.backup_status;
+  if (!suspect || restored) return [];
+  const command = `swarm volume restore --snapshot ${suspect.snapshot.slice(0, 8)} ${shellQuote(volume.id)}`;
+  return [
+    `${formatRecordName(volume)} also has a newer backup of ${truncateToSecond(suspect.began_at)}, which is suspect, since it has only ${formatDockerBytes(suspect.bytes)}. To get that one, use "${command}"`,
+  ];
+}
+
+function describeSuspectSet(view: StoreView, stack: string): string[] {
+  const suspect = view.stackBackups.get(stack)?.status.suspect;
+  if (!suspect) return [];
+  const command = `swarm stack restore --set ${suspect.snapshot} ${shellQuote(stack)}`;
+  return [
+    `the stack ${stack} also has a newer set of ${truncateToSecond(suspect.began_at)}, which is suspect. To get that one, use "${command}"`,
+  ];
 }
 
 function explainOmission(view: StoreView, volume: Volume, now: number): string {
