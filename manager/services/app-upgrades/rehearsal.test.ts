@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { describeUpgradeBackup } from '../../../model/app-upgrade/text.js';
 import { REHEARSE_LABEL } from '../../../model/labels.js';
+import { makeMount } from '../../../proto/blank.js';
 import { makeSecret, makeServiceSpec } from '../../../proto/objects.js';
 import type { ServiceSpec, Task } from '../../../proto/types.js';
 import { JOB } from '../../testing/volume-cluster.js';
@@ -133,6 +134,22 @@ test('rehearsal: a copy in which the current version does not run says so', asyn
   await world.sets.until(() => world.revision.state === 'failed');
   assert.match(world.revision.message, /even the current version does not run in the copy/);
   assert.deepEqual([world.listRunning(), listLeftovers(world)], [['app:1'], []]);
+});
+
+test('rehearsal: a copy that fails without a folder that the original writes to names that folder', async () => {
+  const withFolder = (version: string): ServiceSpec => {
+    const spec = createAppSpec(version);
+    const { container_spec: container } = spec.task_template;
+    container.mounts = [...container.mounts, makeMount({ type: 'bind', source: '/srv/site', target: '/site' })];
+    return spec;
+  };
+  const { world } = await open([withFolder('1')]);
+  const start = world.cluster.ends;
+  world.cluster.ends = (task) => (task.service_name === APP ? start(task) : 'failed');
+  await world.submit([withFolder('2')], { rehearse: true });
+  await world.sets.until(() => world.revision.state === 'failed');
+  assert.match(world.revision.message, /The copy cannot write to \/srv\/site/);
+  assert.doesNotMatch(world.revision.message, /privileges/);
 });
 
 test('rehearsal: a stopped stack is not blamed on its current version', async () => {

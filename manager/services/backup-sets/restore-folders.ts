@@ -109,13 +109,13 @@ function toCopiedFolderMount(entries: readonly FolderEntry[], mount: Mount): Cop
   };
 }
 
-/** Returns a sentence on the host folders that the original writes to, and its copy can only read, or else "". */
+/** Returns a sentence on the host folders that the original writes to, and its copy lacks or can only read, or else "". */
 export function describeReadOnlyFolders(view: StoreView, { set, services }: StackOperation): string {
-  const kept = services.flatMap(({ spec }) => listMountedFolders(spec.task_template));
-  const written = listStackServices(view, set.stack)
-    .flatMap(({ spec }) => spec.task_template.container_spec.mounts)
-    .flatMap((mount) => (mount.read_only ? [] : (findMountedFolder(mount) ?? [])));
-  const paths = [...new Set(written)].filter((path) => kept.includes(path));
+  const listWritableMounts = (each: readonly Service[]): Mount[] =>
+    each.flatMap(({ spec }) => spec.task_template.container_spec.mounts.filter(({ read_only }) => !read_only));
+  const copied = new Set(listWritableMounts(services).map(({ target }) => target));
+  const lacked = listWritableMounts(listStackServices(view, set.stack)).filter(({ target }) => !copied.has(target));
+  const paths = [...new Set(lacked.flatMap((mount) => findMountedFolder(mount) ?? []))];
   if (paths.length === 0) return '';
-  return `. The copy can only read ${formatShortList(paths)}, which the set lacks. If the app must write there, give its service ${formatSetting('x-backup-include', ['TARGET'])}, with the mount's target`;
+  return `. The copy cannot write to ${formatShortList(paths)}, which the set lacks. If the app must write there, give its service ${formatSetting('x-backup-include', ['TARGET'])}, with the mount's target`;
 }
