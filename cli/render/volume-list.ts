@@ -49,7 +49,7 @@ export interface VolumeRow extends Pick<EngineVolume, 'Name' | 'Driver' | 'Label
   tasks: string[];
   services: string[];
   bytes: number | undefined;
-  copy: KnownCopy | undefined;
+  copy: (KnownCopy & { summary: CopySummary }) | undefined;
   anonymous: AnonymousVolume | undefined;
   /** Whether the volume holds the data of a PostgreSQL standby, which is a clone of the primary's volume. */
   isStandby: boolean;
@@ -80,7 +80,10 @@ export function toVolumeRows({
   );
   const usesByVolume = Map.groupBy(uses, ({ task, name }) => getKey(task.node_id, name));
   const copies = records.filter(({ has_driver }) => !has_driver).flatMap(listKnownCopies);
-  const copiesByVolume = new Map(copies.map((copy) => [getKey(copy.nodeId, copy.name), copy]));
+  const view = { nodes, volumes: new Map(records.map((record) => [record.id, record])) };
+  const copiesByVolume = new Map(
+    copies.map((copy) => [getKey(copy.nodeId, copy.name), { ...copy, summary: summarizeCopy(copy, view) }]),
+  );
   const standbyVolumes = new Set(records.flatMap(listClonesWithData).map((clone) => formatCloneVolumeName(...clone)));
   const anonymousByVolume = new Map(anonymousVolumes.map((entry) => [getKey(entry.node_id, entry.name), entry]));
   const toRow = (nodeId: string, volume: Pick<VolumeRow, 'Name' | 'Driver' | 'Labels'>, absence: string): VolumeRow => {
@@ -206,7 +209,7 @@ function summarizeRow({ copy, anonymous, isStandby, isMissing }: VolumeRow): Cop
   if (isStandby) return { status: 'in use', remark: 'standby' };
   // The engine shows the loss before the managers have recorded it.
   if (isMissing) return { status: 'needs a decision', remark: '' };
-  if (copy) return summarizeCopy(copy);
+  if (copy) return copy.summary;
   return anonymous && { status: anonymous.kept_until === '' ? 'in use' : 'old', remark: 'anonymous' };
 }
 

@@ -1,5 +1,6 @@
 /** What lists for people say about a copy of a volume. `inspect` and JSON show the stored states instead. */
 import { listDoubtKinds, type DoubtKind } from './doubts.js';
+import { isTrueCopyLost, listFallbacks } from './fallbacks.js';
 import type { KnownCopy } from './refs.js';
 
 export type CopyStatus = 'in use' | 'old' | 'needs a decision';
@@ -17,7 +18,17 @@ const DOUBT_REMARKS: Partial<Record<DoubtKind, string>> = {
   bypassed: 'its tasks use other copies',
 };
 
-export function summarizeCopy({ volume, state }: Pick<KnownCopy, 'volume' | 'state'>): CopySummary {
+export type CopyView = Parameters<typeof listFallbacks>[1];
+
+/** Whether the true copy is lost, and nothing has newer data than this one. */
+function isBestFallback({ volume, nodeId, name }: KnownCopy, view: CopyView): boolean {
+  const [best] = isTrueCopyLost(volume, view) && name === volume.name ? listFallbacks(volume, view) : [];
+  return best?.kind === 'copy' && best.nodeId === nodeId;
+}
+
+export function summarizeCopy(copy: KnownCopy, view: CopyView): CopySummary {
+  const { volume, state } = copy;
+  if (isBestFallback(copy, view)) return { status: 'needs a decision', remark: 'the newest data that is left' };
   switch (state) {
     case 'stale':
       return { status: 'old', remark: '' };

@@ -18,6 +18,8 @@ export interface ProtectedStack {
   /** Why the last round of the method `freeze` was given up, or "". */
   givenUp: string;
   lastGood: { id: string; time: string; bytes: number } | null;
+  /** Names of the nodes that keep the last good default set, or one of its volumes. */
+  holders: string[];
   /** The bytes that the backups of its volumes upload in a day. Null until that has been measured. */
   dailyUpload: number | null;
   /**

@@ -72,6 +72,8 @@ export interface VolumeDetail extends VolumeSummary {
   /** Whether a stack's backup sets include the volume, so that it needs no schedule of its own. */
   isInStackBackup: boolean;
   lastBackupBytes: number;
+  /** Names of the nodes that keep the last good default backup. */
+  backupHolders: string[];
   /** In bytes. Null until it has been measured. */
   dailyUpload: number | null;
   /** In milliseconds. 0 unless the method `freeze` has measured it. */

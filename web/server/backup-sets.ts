@@ -19,10 +19,11 @@ import {
 import { formatMissingVolume, listMissingNames, isPartialSet } from '../../model/stack/partial-set.js';
 import { formatRetention } from '../../model/volume/policy.js';
 import { computeStackDailyUpload } from '../../model/volume/uploads.js';
-import type { Cluster, Service, StackBackup, StackOperation, Volume } from '../../proto/types.js';
+import type { Cluster, StackBackup, StackOperation, Volume } from '../../proto/types.js';
 import type { BackupSetCalls, ProtectedStack, BackupSetOperation, BackupSetsStatus } from '../protocol/backup-sets.js';
 import { createUserCall, type WebUiCallContext } from './context.js';
 import { defineLiveQuery, nameSchema, defineQuery, type CallHandlerMap } from './call-handler.js';
+import type { MirrorState } from './mirror.js';
 import { listMirroredStackServices } from './stacks/services.js';
 import { OPERATION_INTERVAL, computeProgressFraction, formatOptionalTime } from './volumes.js';
 
@@ -74,13 +75,7 @@ async function fetchBackupSetsStatus(stackFilter: string, context: WebUiCallCont
       .filter(({ id }) => matchesFilter(id))
       .flatMap(
         (record) =>
-          toProtectedStack(
-            record,
-            listMirroredStackServices(record.id, mirror.state),
-            volumes,
-            clock.now(),
-            settings,
-          ) ?? [],
+          toProtectedStack(record, mirror.state, volumes, clock.now(), settings) ?? [],
       )
       .sort((a, b) => compareNaturally(a.name, b.name)),
     underWay: filterAndSort(
@@ -95,15 +90,18 @@ async function fetchBackupSetsStatus(stackFilter: string, context: WebUiCallCont
 /** Returns the stack's backup policy and status, or undefined if it has no policy. */
 function toProtectedStack(
   record: StackBackup,
-  services: readonly Service[],
+  state: MirrorState,
   volumes: readonly Volume[],
   now: Millis,
   cluster: Cluster,
 ): ProtectedStack | undefined {
+  const services = listMirroredStackServices(record.id, state);
   const policy = findStackBackupPolicy(services, cluster);
   if (!policy) return undefined;
   const { id, status, partial_set: partial } = record;
   const isScheduled = policy.schedule !== '' && !services.every(({ stopped }) => stopped);
+  const statuses = [status, ...volumes.flatMap(({ stacks, backup_status }) => (stacks.includes(id) ? backup_status : []))];
+  const holderIds = new Set(statuses.flatMap(({ holder_ids }) => holder_ids));
   return {
     name: id,
     policy: {
@@ -120,6 +118,7 @@ function toProtectedStack(
       status.last_good_at === ''
         ? null
         : { id: status.last_snapshot, time: status.last_good_at, bytes: status.last_bytes },
+    holders: [...holderIds].map((nodeId) => state.getNodeName(nodeId)).sort(compareNaturally),
     dailyUpload: computeStackDailyUpload(id, volumes) ?? null,
     suspectAt: status.suspect?.began_at ?? '',
     partial: partial && { time: partial.time, missing: partial.missing_volumes.map(formatMissingVolume) },

@@ -89,6 +89,7 @@ export const volumeHandlers: CallHandlerMap<VolumeCalls> = {
 function createSummarizer(allVolumes: readonly Volume[], state: MirrorState) {
   const volumesByName = Map.groupBy(allVolumes, (volume) => volume.name);
   const volumes = { byName: (volumeName: string) => volumesByName.get(volumeName) ?? [] };
+  const view = { nodes: state.nodes, volumes: new Map(allVolumes.map((volume) => [volume.id, volume])) };
   const taskVolumePairs = [...state.tasks.values()]
     .filter((task) => isDesiredToRun(task) && !isTerminal(task.status.state))
     .flatMap((task) => listVolumesUsedByTask(task, { volumes }).map(({ id }) => ({ id, task })));
@@ -112,7 +113,7 @@ function createSummarizer(allVolumes: readonly Volume[], state: MirrorState) {
       services: [...services].filter((service) => existingServices.has(service)).sort(compareNaturally),
       copies: volume.copies.map((copy) => ({
         ...toNodeLocation(copy.node_id, state),
-        ...summarizeCopy({ volume, state: copy.state }),
+        ...summarizeCopy({ volume, nodeId: copy.node_id, name: copy.name || volume.name, state: copy.state }, view),
         state: copy.state,
         since: copy.since,
         setAsideAs: copy.name,
@@ -201,6 +202,7 @@ async function fetchVolumeDetail(ref: string, context: WebUiCallContext): Promis
     },
     isInStackBackup: volume.stacks.length > 0,
     lastBackupBytes: status.last_bytes,
+    backupHolders: status.holder_ids.map((id) => state.getNodeName(id)),
     dailyUpload: computeDailyUpload(status) ?? null,
     lastFreeze: nanosToMillis(getLastFreeze(volume)),
     givenUp: status.given_up,

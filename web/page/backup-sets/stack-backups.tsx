@@ -71,6 +71,7 @@ function BackupPolicyDetails(stack: ProtectedStack) {
     <DescriptionList
       items={[
         ['Last good set', lastGoodBackupSet ?? 'None yet'],
+        ['Kept on', stack.holders.join(', ')],
         ['Suspect set', suspectAt && <RelativeTime time={suspectAt} />],
         ['Partial set', partialSet],
         ['Next', policy.nextAt && <RelativeTime time={policy.nextAt} />],

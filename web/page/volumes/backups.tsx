@@ -57,6 +57,7 @@ export function VolumeBackups({ volume }: { volume: VolumeDetail }) {
         <DescriptionList
           items={[
             ['Last good', lastBackupAt ? lastGoodBackup : 'None yet'],
+            ['Kept on', volume.backupHolders.join(', ')],
             ['Age of its data', volume.backupCaveat && `Unknown, since ${volume.backupCaveat}`],
             ['Suspect', suspect],
             ['Restorable', log && (log.span ? <RestorableRange {...log.span} /> : 'Not until the next base backup')],
@@ -114,7 +115,7 @@ const COLUMNS: DataTableColumn<VolumeBackupSummary>[] = [
   },
   { header: 'Created', cell: ({ time }) => <RelativeTime time={time} /> },
   { header: 'Kind', class: 'soft wide-only', cell: ({ kind }) => kind },
-  { header: 'Node', class: 'soft', cell: ({ node }) => node },
+  { header: 'Taken on', class: 'soft', cell: ({ node }) => node },
   { header: 'Size', class: 'number', cell: ({ bytes }) => formatSize(bytes) },
 ];
 

@@ -124,6 +124,9 @@ const COPY_STATES = {
   copied: 'A user copied it there, and no task has run since',
 };
 
+const describeCopy = ({ state, status, remark }: VolumeDetail['copies'][number]): string =>
+  state === 'stale' && status !== 'old' ? `It has ${remark}. Keep it` : COPY_STATES[state];
+
 /**
  * Lists the copies other than the true one. `setAsideAs` is the volume name under which a replaced copy is kept, if it
  * was renamed.
@@ -142,7 +145,7 @@ const OtherCopiesCard = ({ copies }: Pick<VolumeDetail, 'copies'>) => (
             </span>
           </div>
           <p class="soft small">
-            <Sentence text={COPY_STATES[copy.state]} />
+            <Sentence text={describeCopy(copy)} />
           </p>
         </li>
       ))}

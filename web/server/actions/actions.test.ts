@@ -1,7 +1,8 @@
 // Tier: promises
 import assert from 'node:assert/strict';
 import { EventEmitter, once } from 'node:events';
-import test from 'node:test';
+import test, { type TestContext } from 'node:test';
+import type { CallNode } from '../../../manager/access/tunnels/node-calls.js';
 import { BackupWorld } from '../../../manager/data/backups/testing/backup-world.js';
 import { standIn } from '../../../manager/monitoring/channels/testing/stand-ins.js';
 import { AlertWorld } from '../../../manager/testing/alerts.js';
@@ -213,9 +214,14 @@ test('actions: the plans of a move and of a drain name the folders that stay beh
   }
 });
 
+function openPageWithNodes(t: TestContext, world: BackupWorld) {
+  const callNode: CallNode = async (...call) => (await Promise.all([world.nodes.call(...call), world.pass(2000)]))[0];
+  return pageOn(t, world.cluster, apiOf(world.cluster, { callNode }))();
+}
+
 test('actions: a restore brings back the volume of a lost node, and replaces no data that is there', async (t) => {
   const world = await BackupWorld.withDatabase();
-  const tab = await pageOn(t, world.cluster)();
+  const tab = await openPageWithNodes(t, world);
   const action = { kind: 'restore-volume', volume: 'data', node: 'h2' } as const;
   await assert.rejects(tab.ask('action.plan', action), /it has no backup/);
   await world.backUp();
@@ -229,10 +235,25 @@ test('actions: a restore brings back the volume of a lost node, and replaces no 
   assert.equal(world.runsOn, 'h2');
 });
 
+test('actions: the plan of a restore names its node, and is refused if none can take the volume', async (t) => {
+  const world = await BackupWorld.withDatabase();
+  const { cluster } = world;
+  const tab = await openPageWithNodes(t, world);
+  await world.backUp();
+  await cluster.setNode('h1', 'down');
+  const action = { kind: 'restore-volume', volume: 'data', node: '' } as const;
+  assert.match(JSON.stringify(await tab.ask('action.plan', action)), /restores the data of .* on h[23]"/);
+  for (const node of [...cluster.view.nodes.values()]) {
+    const object = makeNode({ ...node, spec: { ...node.spec, availability: 'pause' } });
+    await cluster.write({ action: 'update', kind: 'node', object });
+  }
+  await assert.rejects(tab.ask('action.plan', action), /no node can take it/);
+});
+
 test('actions: a restore names the risk of a host that is cut off, or of one that still answers', async (t) => {
   const world = await BackupWorld.withDatabase();
   const { cluster } = world;
-  const tab = await pageOn(t, cluster)();
+  const tab = await openPageWithNodes(t, world);
   await world.backUp();
   const [task] = cluster.view.tasks.byService('db');
   await cluster.write({ action: 'create', kind: 'task', object: { ...task!, id: 'old', desired_state: 'shutdown' } });

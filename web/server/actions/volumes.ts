@@ -120,9 +120,10 @@ export const volumeActions: ActionHandlers<'move-volume' | 'restore-volume'> = {
       const nodes = await collectItems((await cluster.listNodes({ filters: {} }, call)).nodes);
       const host = nodes.find(({ id }) => id === volume.node_id)?.status;
       const isHostRunning = host !== undefined && isRunningOutsideSwarm(host);
-      const effects: PlannedTaskEffect[] = [
-        { kind: 'move', text: `restores the data of ${time} on ${node || 'a node that fits'}` },
-      ];
+      const backup = { target: '', snapshot, cluster_id: '', volume_id: '', at: '', allow_partial: false };
+      const request = { ref: formatExactVolumeRef(volume), node, backup, test: false, alone: false, before_revision: 0 };
+      const preview = await cluster.previewVolumeRestore(request, call);
+      const effects: PlannedTaskEffect[] = [{ kind: 'move', text: `restores the data of ${time} on ${preview.node}` }];
       return {
         plan: createPlan(
           formatSwarmCommand('volume', 'restore', ...flags, ref),
@@ -141,18 +142,8 @@ export const volumeActions: ActionHandlers<'move-volume' | 'restore-volume'> = {
           },
         ),
         async run() {
-          const backup = { target: '', snapshot, cluster_id: '', volume_id: '', at: '', allow_partial: false };
           // Without `replace`, the managers refuse the restore if the lost data has reappeared.
-          const request = {
-            ref: formatExactVolumeRef(volume),
-            node,
-            backup,
-            test: false,
-            replace: false,
-            alone: false,
-            before_revision: 0,
-          };
-          await cluster.restoreVolume(request, call).catch(async (error: unknown) => {
+          await cluster.restoreVolume({ ...request, replace: false }, call).catch(async (error: unknown) => {
             if (!hasCode(error, 'TASK_MAY_WRITE')) throw error;
             // The user has confirmed only the risk that the plan has shown.
             const { status: nodeStatus } = await cluster.getNode({ ref: volume.node_id }, call);

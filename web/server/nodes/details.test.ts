@@ -30,7 +30,7 @@ test('node.volumes: the copies in use on the node, and those that were left behi
     makeVolume({ id: 'elsewhere', node_id: 'n2' }),
   ];
   assert.deepEqual(
-    listNodeVolumes('n1', volumes).map(({ id, copy }) => `${id} ${copy.status}`),
+    listNodeVolumes('n1', volumes, new Map()).map(({ id, copy }) => `${id} ${copy.status}`),
     ['here in use', 'moved old'],
   );
 });

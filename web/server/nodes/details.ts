@@ -5,7 +5,7 @@
  */
 import { compareNaturally } from '../../../lib/human.js';
 import { listRemainingTasks, listUndrainedServices } from '../../../model/convergence/drain.js';
-import { summarizeCopy } from '../../../model/volume/copy-status.js';
+import { summarizeCopy, type CopyView } from '../../../model/volume/copy-status.js';
 import { listKnownCopies } from '../../../model/volume/refs.js';
 import type { Node, Volume } from '../../../proto/types.js';
 import type { DrainProgress, NodeDetails, NodeVolumeCopy } from '../../protocol/nodes.js';
@@ -49,11 +49,12 @@ function computeDrainProgress(node: Node, state: MirrorState): DrainProgress {
 }
 
 /** Returns the volumes that have a copy on the node. If it has several of one volume, the one in use counts. */
-export function listNodeVolumes(nodeId: string, volumes: readonly Volume[]): NodeVolumeCopy[] {
+export function listNodeVolumes(nodeId: string, volumes: readonly Volume[], nodes: CopyView['nodes']): NodeVolumeCopy[] {
+  const view = { nodes, volumes: new Map(volumes.map((volume) => [volume.id, volume])) };
   return volumes
     .flatMap((volume): NodeVolumeCopy[] => {
       const copy = listKnownCopies(volume).find((candidate) => candidate.nodeId === nodeId);
-      return copy ? [{ id: volume.id, copy: summarizeCopy(copy), services: volume.services }] : [];
+      return copy ? [{ id: volume.id, copy: summarizeCopy(copy, view), services: volume.services }] : [];
     })
     .sort((a, b) => compareNaturally(a.id, b.id));
 }

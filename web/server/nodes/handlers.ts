@@ -30,7 +30,7 @@ export const nodeHandlers: CallHandlerMap<NodeViewCalls> = {
   'node.volumes': defineLiveQuery(
     'view',
     idRequestSchema,
-    async ({ id }, { cluster, call }) => listNodeVolumes(id, (await cluster.listVolumes({}, call)).volumes),
+    async ({ id }, { cluster, call, mirror }) => listNodeVolumes(id, (await cluster.listVolumes({}, call)).volumes, mirror.state.nodes),
     { minMs: 2_000, maxMs: 5_000 },
   ),
 };
