@@ -48,7 +48,7 @@ function describeCost(risk: VolumeRisk, now: Millis): string {
   if (protection === 'synchronous') return 'nothing (synchronous standby)';
   if (protection === 'peers') return 'nothing (peers in its quorum group)';
   const span = saved_until === '' ? Infinity : now - parseTime(saved_until);
-  const source = [SOURCES[protection], place === 'another host' ? 'on another host' : place].join(' ').trim();
+  const source = [SOURCES[protection], place.startsWith('another ') ? `on ${place}` : place].join(' ').trim();
   return `${describeWriteSpan(span)} (${source}${reason ? `, but ${reason}` : ''})`;
 }
 

@@ -32,7 +32,7 @@ import { Restic } from './restic.js';
 import { restoreBackup } from './restore.js';
 import { toStoredBackups, SNAPSHOT_PATHS } from './snapshots.js';
 import { storeBackup } from './store.js';
-import { checkTarget, listRepositories } from './target.js';
+import { checkTarget, findTargetDisk, listRepositories } from './target.js';
 import { checkRepository, checkRepositoryBriefly, confirmBackup, pruneRepository } from './maintenance.js';
 
 type Handler<Request, Result> = (request: Request, context: NodeCallContext) => Promise<Result>;
@@ -77,7 +77,10 @@ export function createBackupHandlers(deps: BackupDeps): NodeCallHandlers<keyof B
     })),
     'backup-store': withPooledFlag((request, context) => storeBackup({ ...deps, pools }, request, context)),
     'backup-confirm': withPooledFlag((request, { signal }) =>
-      maintain(request, signal, (restic) => confirmBackup(restic, request)),
+      maintain(request, signal, async (restic) => {
+        const [confirmed, disk] = await Promise.all([confirmBackup(restic, request), findTargetDisk(restic.container)]);
+        return { ...confirmed, disk };
+      }),
     ),
     'backup-list': withPooledFlag(async (request, { signal }) => {
       const { held, grant } = request.repository;

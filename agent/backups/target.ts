@@ -5,6 +5,7 @@
 import { Readable } from 'node:stream';
 import type { NodeCallRequest, NodeCallResult } from '../../model/volume/calls/calls.js';
 import { INDEX_FOLDER, formatRepositoryFolder, type RepositoryName } from '../../model/volume/repository.js';
+import type { BackupStatus } from '../../proto/types.js';
 import { writeEmptyRepository } from './held/create.js';
 import type { HolderClient } from './held/link.js';
 import type { ResticContainer } from './restic-container.js';
@@ -25,7 +26,13 @@ export async function checkTarget(
   if (!existing) await index.init();
   const { detail } = existing ?? (await probe());
   const resticWarnings = detail === '' ? [] : [`restic says: ${detail}`];
-  return { warnings: [...resticWarnings, ...(await listDiskWarnings(container))] };
+  const diskWarnings =
+    (await findTargetDisk(container)) === 'same_disk'
+      ? [
+          `${container.access.address.text} is on the same disk as the node's volumes, so its backups are lost with them`,
+        ]
+      : [];
+  return { warnings: [...resticWarnings, ...diskWarnings] };
 }
 
 export async function listRepositories(container: ResticContainer): Promise<RepositoryName[]> {
@@ -66,18 +73,10 @@ async function addToIndex(restic: Restic, { clusterId, volumeId }: RepositoryNam
   await withLockRecovery(index, { exclusive: false }, () => index.run(args, { input }));
 }
 
-/**
- * Warns if a folder target is on the same disk as the node's volumes. restic's cache is a volume, so it shows which
- * disk that is.
- */
-async function listDiskWarnings(container: ResticContainer): Promise<string[]> {
-  const { kind, text } = container.access.address;
-  if (kind !== 'folder') return [];
-  const { layout } = container;
-  const [targetDevice, volumesDevice] = (await container.runShell(`stat -c %d ${layout.target} ${layout.cache}`)).split(
-    ' ',
-  );
-  return targetDevice === volumesDevice
-    ? [`${text} is on the same disk as the node's volumes, so its backups are lost with them`]
-    : [];
+/** restic's cache is a volume, so it shows which disk has the node's volumes. */
+export async function findTargetDisk(container: ResticContainer): Promise<BackupStatus['target_disk']> {
+  if (container.access.address.kind !== 'folder') return 'remote';
+  const { target, cache } = container.layout;
+  const [targetDevice, volumesDevice] = (await container.runShell(`stat -c %d ${target} ${cache}`)).split(' ');
+  return targetDevice === volumesDevice ? 'same_disk' : 'other_disk';
 }

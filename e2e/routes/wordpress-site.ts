@@ -131,9 +131,15 @@ export class WordpressSite {
       said,
     );
     const stored = await this.#query('SELECT number FROM orders ORDER BY number');
-    assert.deepEqual(stored.trim().split('\n').map(Number), this.#confirmed.toSorted((a, b) => a - b));
+    assert.deepEqual(
+      stored.trim().split('\n').map(Number),
+      this.#confirmed.toSorted((a, b) => a - b),
+    );
     const lost = outcomes.every(({ status }) => status === 200) ? 'none' : '';
-    assert.match(said, RegExp(`The proxy held [1-9]\\d* requests? for press_wordpress during this change, and lost ${lost}`));
+    assert.match(
+      said,
+      RegExp(`The proxy held [1-9]\\d* requests? for press_wordpress during this change, and lost ${lost}`),
+    );
     assert.match(said, /The longest wait for press_wordpress was [1-9]\d*s/);
   }
 

@@ -4,12 +4,15 @@
  * split if another copy may have data that the copy in use lacks.
  */
 import { HOUR, parseTime } from '../../lib/clock.js';
-import type { Volume } from '../../proto/types.js';
+import { shellQuote } from '../../lib/shell-quote.js';
+import type { Node, Volume } from '../../proto/types.js';
+import { getHostPathState } from '../host-paths/entries.js';
 import { getNodeName } from '../node/name.js';
 import { describeAutomaticRestore } from '../volume/backup-age.js';
 import { resolveOnLossPolicy } from '../volume/binding.js';
 import { mayLackData } from '../volume/copies.js';
 import { listDoubtKinds, listVolumeDoubts, type DoubtKind } from '../volume/doubts.js';
+import { createNodeNameLookup } from '../volume/refs.js';
 import { formatStrayDataAdvice, listStrayData, describeStrayData } from '../volume/shadows.js';
 import type { HealthContext, HealthFinding, HealthView } from './problem.js';
 import { adviseOnAwaitedNodes } from './remedies.js';
@@ -63,7 +66,30 @@ const isSplitOnlyByRequestedRestore = ({ copies, standby, backup_status }: Volum
 export const findCriticalSplit = (volume: Volume, context: HealthContext): HealthFinding | undefined =>
   volume.in_use && mayLackData(volume) && resolveOnLossPolicy(volume, context.view.cluster()) !== 'empty'
     ? createDataLocationRule('split')(volume, context)
-    : undefined;
+    : findSplitFolder(volume, context);
+
+/** Finds a host that has returned with the files of a folder that was restored elsewhere meanwhile. */
+function findSplitFolder(volume: Volume, { view }: HealthContext): HealthFinding | undefined {
+  const { host_folder: folder, node_id, in_use } = volume;
+  if (!folder?.is_written || folder.former_host === '' || !in_use) return undefined;
+  const { path, former_host: former } = folder;
+  const hasOwnFiles = (node: Node): boolean => {
+    const { content, shared } = getHostPathState(node, path);
+    return !shared && (content === 'files' || content === 'file');
+  };
+  const returned = [...view.nodes.values()].find(
+    (node) => getNodeName(node) === former && node.id !== node_id && node.status.state === 'ready' && hasOwnFiles(node),
+  );
+  if (!returned) return undefined;
+  const current = createNodeNameLookup(view).get(node_id) ?? node_id;
+  const title = `folder ${path} is split`;
+  return {
+    title,
+    text: `${title}: ${former} may have writes that the restored folder on ${current} lacks`,
+    advice: `Compare the two, and copy what you need to ${current}. Then rename the folder on ${former}: mv ${shellQuote(path)} ${shellQuote(`${path}.lost`)}`,
+    since: parseTime(volume.updated_at),
+  };
+}
 
 /** Long enough for every alert channel. Nothing is left to decide, so the problem ends by itself. */
 const RESTORE_REPORTED_FOR = HOUR;

@@ -8,12 +8,14 @@ export const BUILT_IN_TARGET = '(built-in)';
 export const isBuiltIn = (reference: { target: string } | null | undefined): boolean =>
   reference?.target === BUILT_IN_TARGET;
 
-export type BackupPlace = 'same host' | 'another host' | 'off site';
+export type BackupPlace = 'same host' | 'another host' | 'another disk' | 'off site';
+
+const TARGET_PLACES = { remote: 'off site', same_disk: 'same host', other_disk: 'another disk' } as const;
 
 /** Returns where the last good backup is, seen from the node with the data. Undefined if there is none. */
 export function findBackupPlace(status: BackupStatus, dataNodeId: string): BackupPlace | undefined {
   if (status.last_good_at === '') return undefined;
-  if (status.holder_ids.length === 0) return 'off site';
+  if (status.holder_ids.length === 0) return TARGET_PLACES[status.target_disk];
   return status.holder_ids.every((id) => id === dataNodeId) ? 'same host' : 'another host';
 }
 

@@ -26,7 +26,8 @@ test('copy status: the copy in use needs a decision if it is missing, bypassed o
 
 test('copy status: after the loss of its host, the copy that is newer than the backup is not called old', () => {
   const copies = [{ node_id: 'b', state: 'stale', since: '2026-01-02T00:00:00.000Z' }] as const;
-  const listAfterLoss = (last_good_at: string) => listStatuses({ copies: [...copies], backup_status: { last_good_at } }, 'a');
+  const listAfterLoss = (last_good_at: string) =>
+    listStatuses({ copies: [...copies], backup_status: { last_good_at } }, 'a');
   assert.deepEqual(listAfterLoss('2026-01-01T00:00:00.000Z'), ['in use', 'needs a decision']);
   assert.deepEqual(listAfterLoss('2026-01-03T00:00:00.000Z'), ['in use', 'old']);
 });

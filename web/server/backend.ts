@@ -43,7 +43,7 @@ export type WebUiMethod =
   | `${'move' | 'restore'}Volume`
   | 'restoreNodes'
   | 'cancelVolumeOperation'
-  | `preview${'Drain' | 'Move' | 'StackBackup'}`
+  | `preview${'Drain' | 'Move' | 'StackBackup' | 'VolumeRestore'}`
   | 'promote'
   | 'searchLogs'
   | 'serviceLogs'

@@ -73,10 +73,7 @@ async function fetchBackupSetsStatus(stackFilter: string, context: WebUiCallCont
   return {
     stacks: records
       .filter(({ id }) => matchesFilter(id))
-      .flatMap(
-        (record) =>
-          toProtectedStack(record, mirror.state, volumes, clock.now(), settings) ?? [],
-      )
+      .flatMap((record) => toProtectedStack(record, mirror.state, volumes, clock.now(), settings) ?? [])
       .sort((a, b) => compareNaturally(a.name, b.name)),
     underWay: filterAndSort(
       records.flatMap(({ id, operation }) => (operation ? toRunningOperation(id, operation) : [])),
@@ -100,7 +97,10 @@ function toProtectedStack(
   if (!policy) return undefined;
   const { id, status, partial_set: partial } = record;
   const isScheduled = policy.schedule !== '' && !services.every(({ stopped }) => stopped);
-  const statuses = [status, ...volumes.flatMap(({ stacks, backup_status }) => (stacks.includes(id) ? backup_status : []))];
+  const statuses = [
+    status,
+    ...volumes.flatMap(({ stacks, backup_status }) => (stacks.includes(id) ? backup_status : [])),
+  ];
   const holderIds = new Set(statuses.flatMap(({ holder_ids }) => holder_ids));
   return {
     name: id,

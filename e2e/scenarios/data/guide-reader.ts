@@ -4,7 +4,7 @@ import type { TestContext } from 'node:test';
 import { parse } from 'yaml';
 import { until } from '../../lab/run.js';
 import type { Cluster } from '../cluster.js';
-import { folder } from '../folder.js';
+import { folder, OTHER_DISK } from '../folder.js';
 import { printedIn } from '../printed.js';
 import { psql } from './postgres-stack.js';
 
@@ -39,7 +39,7 @@ export class GuideReader {
     this.cluster = cluster;
     this.#write = folder(t);
     this.#project = dirname(this.#write('.env', 'DB_PASSWORD=open'));
-    this.#password = folder(t)('password', 'a long password');
+    this.#password = folder(t, OTHER_DISK)('password', 'a long password');
   }
 
   async addTarget(): Promise<void> {

@@ -4,12 +4,12 @@ import type { TestContext } from 'node:test';
 import { until } from '../../lab/run.js';
 import type { chapters } from '../chapters.js';
 import type { Cluster } from '../cluster.js';
-import { folder } from '../folder.js';
+import { folder, OTHER_DISK } from '../folder.js';
 import { Vault } from '../sets/vault.js';
 
 const VOLUME = 'keys_data';
 const KEYS_PER_WRITE = 50;
-const PROMISE = /(minute|minutes|seconds) of writes \(backup off site\): keys_data/;
+const PROMISE = /(minute|minutes|seconds) of writes \(backup on another disk\): keys_data/;
 const ON_MANAGER = { placement: { constraints: ['node.hostname==h1'] }, update_config: { monitor: '1ms' } };
 
 const defineRedis = (method: string, ...flags: string[]): object => ({
@@ -67,7 +67,7 @@ export async function backUpUnsavedWrites(
   };
 
   await chapter('a Redis with its defaults: the method stop has every key', async () => {
-    await new Vault(t).addTo(cluster);
+    await new Vault(t, OTHER_DISK).addTo(cluster);
     const plan = await deploy(defineRedis('stop'));
     assert.match(plan, /has the method stop\. The method freeze needs no stop/);
     await addKeys();

@@ -10,7 +10,7 @@ import { GUESTBOOK_SERVICE, readGuestbook, signGuestbook } from '../../load/gues
 import { chapters } from '../chapters.js';
 import { Cluster } from '../cluster.js';
 import { clusterWith } from '../data/postgres-stack.js';
-import { folder } from '../folder.js';
+import { folder, OTHER_DISK } from '../folder.js';
 import { printedIn } from '../printed.js';
 import { Vault } from '../sets/vault.js';
 
@@ -38,7 +38,7 @@ test('two hosts: the site outlives the manager, and after its replacement the wo
   const chapter = chapters(t);
 
   await chapter('the data moves to the worker, and the manager is backed up', async () => {
-    await new Vault(t).addTo(cluster);
+    await new Vault(t, OTHER_DISK).addTo(cluster);
     await cluster.swarm('node', 'update', '--availability', 'pause', 'h2');
     await type('h1', 'swarm stack deploy --resolve-image never shop; swarm node update --availability active h2');
     await sign('h1', 1);
@@ -68,7 +68,7 @@ test('two hosts: the site outlives the manager, and after its replacement the wo
 
   await chapter("without the worker, the manager's host serves the last backup by itself", async () => {
     await type('h3', 'swarm stack backup shop');
-    assert.match(await type('h3', 'swarm status'), /of writes \(backup off site\): shop_data\n/);
+    assert.match(await type('h3', 'swarm status'), /of writes \(backup on another disk\): shop_data\n/);
     await sign('h3', 5);
     await lab.powerOff('h2');
     await until('the worker is down', async () => /node h2 is down/.test(await readStatus()), { everyMs: 5000 });

@@ -10,9 +10,9 @@ export class Vault {
   readonly password: string;
   readonly #recoveryKey: string;
 
-  constructor(t: TestContext) {
+  constructor(t: TestContext, parent?: string) {
     const keep = folder(t);
-    this.address = dirname(folder(t)('empty'));
+    this.address = dirname(folder(t, parent)('empty'));
     this.password = keep('vault.password', 'a long password');
     this.#recoveryKey = keep('recovery.key', 'another and much longer password');
   }

@@ -1,5 +1,6 @@
 /** The steps in which the backup and the restore of a host folder differ from those of a volume. */
 import { isWithin } from '../../../model/host-paths/binds.js';
+import { getNodeName } from '../../../model/node/name.js';
 import { getFutureNodeId } from '../../../model/volume/activity.js';
 import type { FolderRestore } from '../../../model/volume/calls/folder-backups.js';
 import type { FolderRecord } from '../../../proto/gen/swarm/v1/FolderRecord.js';
@@ -39,6 +40,12 @@ export function withRestoredFolder(volume: Volume, folder: FolderRecord, nodeId:
     has_data: true,
     host_folder: { ...folder, arriving_services },
   };
+}
+
+/** Records the host that a restore on another node leaves with the later writes, so that its return can be reported. */
+export function withFormerHost(view: StoreView, { node_id, operation }: Volume, folder: FolderRecord): FolderRecord {
+  const node = view.nodes.get(node_id);
+  return node && operation?.node_id !== node_id ? { ...folder, former_host: getNodeName(node) } : folder;
 }
 
 /** Returns the node as it will be once a restore has brought the folder there, with the paths within it. */

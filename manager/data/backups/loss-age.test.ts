@@ -33,6 +33,18 @@ async function splitByRestore(policy = restoring(AFTER)): Promise<BackupWorld> {
   return world;
 }
 
+test("backup age: a target on the data's own disk does not outlive its host", async () => {
+  for (const [disk, cost] of [
+    ['same_disk', 'everything (backup on the same host)'],
+    ['other_disk', 'under a minute of writes (backup on another disk)'],
+  ] as const) {
+    const world = await backedUp({ data: { backup: { target: 'vault', method: 'live' } } });
+    world.nodes.targetDisk = disk;
+    await world.backUp();
+    assert.deepEqual(describeRisks(world), [`${cost}: data`]);
+  }
+});
+
 test('backup age: "volume use" starts a backup, which the next loss restores', async () => {
   const world = await splitByRestore();
   await useCopy(world, 'data', 'h1');

@@ -98,5 +98,8 @@ test('node restore: it takes the backup whose age it has named, and not a later 
   const { warnings } = await request(world);
   await world.pass(MINUTE);
   assert.deepEqual(listData(world, world.runsOn), ['data rows']);
-  assert.match(warnings.join(), /data also has a newer backup of .* suspect.*"swarm volume restore --snapshot \w+ data"/);
+  assert.match(
+    warnings.join(),
+    /data also has a newer backup of .* suspect.*"swarm volume restore --snapshot \w+ data"/,
+  );
 });

@@ -40,7 +40,7 @@ import type {
 import type { AdoptionResult } from '../volumes/transfer.js';
 import { describeVolumesAhead } from './ahead.js';
 import { flushArchive } from './archive/flush.js';
-import { buildFolderRestore, withRestoredFolder } from './host-folders.js';
+import { buildFolderRestore, withFormerHost, withRestoredFolder } from './host-folders.js';
 import { explainRestoreCancellation, findLossTime, mustFollowRestoredCompanion } from './loss.js';
 import {
   listCompanionVolumes,
@@ -151,7 +151,7 @@ export const withRestoredData =
     // holds if the node has returned meanwhile, since nobody has agreed to give up those writes.
     const oldCopyState = operation.replace && !isNodeGone(view, stored.node_id) ? markStale(now) : markSplit('lost');
     const restoredVolume = stored.host_folder
-      ? withRestoredFolder(stored, stored.host_folder, operation.node_id)
+      ? withRestoredFolder(stored, withFormerHost(view, stored, stored.host_folder), operation.node_id)
       : withFilledCopy(withNewerCopiesSplit(view, stored, staged.moment), {
           nodeId: operation.node_id,
           mark,

@@ -49,7 +49,9 @@ import {
 } from './repository.js';
 import type { MemorySave } from './save-memory.js';
 
-export type ConfirmedBackup = Pick<StoredBackup, 'snapshot' | 'kind' | 'bytes' | 'suspect' | 'base'>;
+export type ConfirmedBackup = Pick<StoredBackup, 'snapshot' | 'kind' | 'bytes' | 'suspect' | 'base'> & {
+  disk?: BackupStatus['target_disk'] | undefined;
+};
 
 type MeasuredBackup = Pick<StoredBackup, 'snapshot' | 'kind' | 'bytes'>;
 
@@ -192,7 +194,7 @@ export class VolumeBackup {
     const request = { repository, snapshot, keep, suspect, ...(keptSets && { keptSets }) };
     const confirmed = await this.#callNode(volume.node_id, 'backup-confirm', request, { signal });
     this.warnings.push(...confirmed.warnings);
-    return confirmed.backup;
+    return { ...confirmed.backup, disk: confirmed.disk };
   }
 
   /**
@@ -208,6 +210,7 @@ export class VolumeBackup {
       : {
           ...withGoodBackup(this.#withUpload(volume.backup_status), backup, moment, contentId),
           empty_accepted: isEmptyBackup(backup),
+          target_disk: backup.disk ?? 'remote',
           holder_ids: this.plan.repository.held ? [this.plan.repository.held.nodeId] : [],
         };
     const last_freeze = millisToNanos(Math.ceil(pause)) || status.last_freeze;

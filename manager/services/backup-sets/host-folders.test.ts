@@ -7,6 +7,7 @@ import { getCodec } from '../../../proto/messages.js';
 import { makeNode } from '../../../proto/objects.js';
 import type { StackDefinition } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
+import { restoreNodes } from '../../data/backups/node-restore.js';
 import { HostPathSurveyor } from '../../data/host-paths/surveyor.js';
 import { checkRemovalConsent } from '../../rules/volumes/node-removal.js';
 import { buildTestHealth } from '../../testing/health.js';
@@ -103,6 +104,25 @@ test('status does not call a folder the only copy in the step after its restore'
     buildTestHealth(world.cluster).troubles[0]!.advice,
     /restore 1 volume and 1 folder with "swarm node restore h1".*, then use "swarm node rm h1"$/,
   );
+});
+
+test('a host that returns with a folder that was restored elsewhere is reported, until that is renamed', async () => {
+  const world = await open(DATA);
+  const listTitles = () =>
+    buildTestHealth(world.cluster)
+      .troubles.map(({ title }) => title)
+      .filter((title) => title.includes(DATA));
+  await world.cluster.setDown('h1');
+  await world.pass(5 * MINUTE);
+  await restoreNodes(world.cluster.options, { refs: ['h1'], dry_run: false, replace: true });
+  await world.pass(MINUTE);
+  assert.deepEqual(listTitles(), []);
+  await world.cluster.setNode('h1', 'ready');
+  await world.pass(MINUTE);
+  assert.deepEqual(listTitles(), [`folder ${DATA} is split`]);
+  world.nodes.data.delete(`h1:${formatFolderRecordName(DATA)}`);
+  await world.pass(6 * MINUTE);
+  assert.deepEqual(listTitles(), []);
 });
 
 test('the removal of a lost node names the restore of its folder', async () => {

@@ -145,7 +145,7 @@ function findDestination(view: StoreView, query: DestinationQuery): SetVolume | 
       path === undefined
         ? null
         : {
-            ...{ path, file, is_read_only: false, is_written: true, arriving_services: [] },
+            ...{ path, file, is_read_only: false, is_written: true, arriving_services: [], former_host: '' },
             is_in_project: [...view.volumes.byName(name)].some(({ host_folder }) => host_folder?.is_in_project),
           },
   };

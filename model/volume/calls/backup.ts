@@ -7,7 +7,7 @@
  * as a backup only after the leader has confirmed it. "Set" always means a backup set: the backup of a whole stack. A
  * restore first fills a staging volume, which no task sees.
  */
-import type { BackupRetention, BackupTargetSpec, Config, Secret, Task } from '../../../proto/types.js';
+import type { BackupRetention, BackupStatus, BackupTargetSpec, Config, Secret, Task } from '../../../proto/types.js';
 import type { HeldLocation, RepositoryGrant } from './holder.js';
 
 /** One restic repository. Its address is derived from these fields. */
@@ -234,7 +234,7 @@ export interface BackupCalls {
       /** The snapshots that stay, whatever `keep` says. */
       spared?: string[];
     };
-    result: { backup: StoredBackup; warnings: string[] };
+    result: { backup: StoredBackup; warnings: string[]; disk?: BackupStatus['target_disk'] };
   };
   /** Returns the backups, oldest first. Suspect backups are only included on request. */
   'backup-list': {

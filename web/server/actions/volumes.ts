@@ -121,8 +121,15 @@ export const volumeActions: ActionHandlers<'move-volume' | 'restore-volume'> = {
       const host = nodes.find(({ id }) => id === volume.node_id)?.status;
       const isHostRunning = host !== undefined && isRunningOutsideSwarm(host);
       const backup = { target: '', snapshot, cluster_id: '', volume_id: '', at: '', allow_partial: false };
-      const request = { ref: formatExactVolumeRef(volume), node, backup, test: false, alone: false, before_revision: 0 };
-      const preview = await cluster.previewVolumeRestore(request, call);
+      const request = {
+        ref: formatExactVolumeRef(volume),
+        node,
+        backup,
+        test: false,
+        alone: false,
+        before_revision: 0,
+      };
+      const preview = await cluster.previewVolumeRestore({ ...request, replace: false }, call);
       const effects: PlannedTaskEffect[] = [{ kind: 'move', text: `restores the data of ${time} on ${preview.node}` }];
       return {
         plan: createPlan(

@@ -49,7 +49,11 @@ function computeDrainProgress(node: Node, state: MirrorState): DrainProgress {
 }
 
 /** Returns the volumes that have a copy on the node. If it has several of one volume, the one in use counts. */
-export function listNodeVolumes(nodeId: string, volumes: readonly Volume[], nodes: CopyView['nodes']): NodeVolumeCopy[] {
+export function listNodeVolumes(
+  nodeId: string,
+  volumes: readonly Volume[],
+  nodes: CopyView['nodes'],
+): NodeVolumeCopy[] {
   const view = { nodes, volumes: new Map(volumes.map((volume) => [volume.id, volume])) };
   return volumes
     .flatMap((volume): NodeVolumeCopy[] => {

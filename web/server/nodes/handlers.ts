@@ -30,7 +30,8 @@ export const nodeHandlers: CallHandlerMap<NodeViewCalls> = {
   'node.volumes': defineLiveQuery(
     'view',
     idRequestSchema,
-    async ({ id }, { cluster, call, mirror }) => listNodeVolumes(id, (await cluster.listVolumes({}, call)).volumes, mirror.state.nodes),
+    async ({ id }, { cluster, call, mirror }) =>
+      listNodeVolumes(id, (await cluster.listVolumes({}, call)).volumes, mirror.state.nodes),
     { minMs: 2_000, maxMs: 5_000 },
   ),
 };

@@ -3,6 +3,7 @@ import { swarmError } from '../../../../lib/errors.js';
 import type { ResticRepository, StoredBackup } from '../../../../model/volume/calls/backup.js';
 import type { NodeCallName, NodeCallRequest, NodeCallResult } from '../../../../model/volume/calls/calls.js';
 import type { CallNode } from '../../../access/tunnels/node-calls.js';
+import type { BackupStatus } from '../../../../proto/types.js';
 import { FakeFreezer } from './fake-freezer.js';
 import { listExpiredBackups } from './keep.js';
 
@@ -25,6 +26,7 @@ export class FakeNodes {
   /** The calls that a test answers itself. */
   more: Handlers = {};
   damage = '';
+  targetDisk: BackupStatus['target_disk'] = 'remote';
   /** The bytes that the held repositories of each node may take. Each character of the data is one. */
   readonly limits = new Map<string, number>();
   /** What a dump prints. */
@@ -173,7 +175,7 @@ export class FakeNodes {
       if (suspect) backup.suspect = true;
       const alike = snapshots.filter((each) => each.counts && each.suspect === backup.suspect);
       for (const old of listExpiredBackups(alike, request)) snapshots.splice(snapshots.indexOf(old), 1);
-      return { backup, warnings: [] };
+      return { backup, warnings: [], disk: this.targetDisk };
     },
     'backup-list': ({ repository, withSuspect }) => ({
       backups: this.#open(repository).filter(({ counts, suspect }) => counts && (!suspect || withSuspect)),

@@ -8,6 +8,24 @@ import type { AutomaticRestoreInput as _swarm_v1_AutomaticRestoreInput, Automati
 import type { BackupSkipInput as _swarm_v1_BackupSkipInput, BackupSkip as _swarm_v1_BackupSkip } from '../../swarm/v1/BackupSkip.js';
 import type { Long } from '@grpc/proto-loader';
 
+// Original file: proto/volume.proto
+
+export const _swarm_v1_BackupStatus_TargetDisk = {
+  remote: 'remote',
+  same_disk: 'same_disk',
+  other_disk: 'other_disk',
+} as const;
+
+export type _swarm_v1_BackupStatus_TargetDiskInput =
+  | 'remote'
+  | 0
+  | 'same_disk'
+  | 1
+  | 'other_disk'
+  | 2
+
+export type _swarm_v1_BackupStatus_TargetDisk = typeof _swarm_v1_BackupStatus_TargetDisk[keyof typeof _swarm_v1_BackupStatus_TargetDisk]
+
 export interface BackupStatusInput {
   'last_turn'?: (string);
   'last_good_at'?: (string);
@@ -41,6 +59,7 @@ export interface BackupStatusInput {
   'holder_ids'?: (string)[];
   'skip'?: (_swarm_v1_BackupSkipInput | null);
   'unsaved_at'?: (string);
+  'target_disk'?: (_swarm_v1_BackupStatus_TargetDiskInput);
 }
 
 export interface BackupStatus {
@@ -76,4 +95,5 @@ export interface BackupStatus {
   'holder_ids': (string)[];
   'skip': (_swarm_v1_BackupSkip | null);
   'unsaved_at': (string);
+  'target_disk': (_swarm_v1_BackupStatus_TargetDisk);
 }

@@ -8,6 +8,7 @@ export interface FolderRecordInput {
   'is_read_only'?: (boolean);
   'is_written'?: (boolean);
   'arriving_services'?: (string)[];
+  'former_host'?: (string);
 }
 
 export interface FolderRecord {
@@ -17,4 +18,5 @@ export interface FolderRecord {
   'is_read_only': (boolean);
   'is_written': (boolean);
   'arriving_services': (string)[];
+  'former_host': (string);
 }
