@@ -8,6 +8,7 @@ import { POLL_INTERVALS, STOP_PAUSES } from './steps/follows.js';
 import { toStateMigration } from './steps/services.js';
 import { SHARED_CACHES } from './steps/sharing.js';
 import { DOWN_TIMES, INCIDENT_TITLES, REASON_CODES, STATUS_LENGTHS } from './steps/statuses.js';
+import { RAW_TARGET_ERRORS } from './steps/target-errors.js';
 import { DATASETS } from './steps/datasets.js';
 
 export const MIGRATIONS: readonly Migration[] = [
@@ -31,4 +32,5 @@ export const MIGRATIONS: readonly Migration[] = [
 
   // 0.26.0, at level 25
   SHARED_CACHES,
+  RAW_TARGET_ERRORS,
 ];
