@@ -1,4 +1,5 @@
 /** Asks git about the checkout of the stack files. Without a repository or without git, nothing is known. */
+import { basename, dirname } from 'node:path';
 import { parseCommit, SHOW_COMMIT_ARGS } from '../../../model/revision/commit.js';
 import { normalizeRemote } from '../../../model/revision/repository.js';
 import type { GitRepository } from '../../../proto/gen/swarm/v1/GitRepository.js';
@@ -18,6 +19,11 @@ async function runGit(io: Io, folder: string, ...args: string[]): Promise<string
 /** Returns "" outside a repository. */
 export async function readHeadId(io: Io, folder: string): Promise<string> {
   return /^[\da-f]{40,64}$/m.exec(await runGit(io, folder, 'rev-parse', '--verify', '--quiet', 'HEAD'))?.[0] ?? '';
+}
+
+/** A file that git tracks is never ignored. */
+export async function isIgnoredByGit(io: Io, path: string): Promise<boolean> {
+  return (await runGit(io, dirname(path), 'check-ignore', '--', basename(path))) !== '';
 }
 
 export async function readGitCommit(io: Io, folder: string): Promise<GitCommit | null> {

@@ -14,6 +14,7 @@ import { COMMIT_VARIABLE } from '../../../model/variables/names.js';
 import type { Service } from '../../../proto/types.js';
 import { readTextOrHeader } from '../../../stackfiles/encrypted-files.js';
 import {
+  examineStack,
   loadStack,
   loadStackWithCluster,
   type LoadedStack,
@@ -29,7 +30,7 @@ import { STACK_LABEL } from '../../../model/labels.js';
 import { listServiceRows } from '../service/ls.js';
 import { buildListRequest } from '../shared.js';
 import { findStackFiles, type StackFilePaths } from './find-files.js';
-import { readHeadId } from './git.js';
+import { isIgnoredByGit, readHeadId } from './git.js';
 
 /** How much of a secret's or config's file to read: just enough to detect that the file is too large. */
 const READ_BYTES_MAX = limits.config_bytes_max + 1;
@@ -113,8 +114,35 @@ export async function createLoadInput(
 
 const isRegularFile = (path: string): boolean => existsSync(path) && statSync(path).isFile();
 
-/** Without `lookup`, the files are read without the cluster. */
-type ReadOptions = StackFileFlags & { lookup?: StackLookup };
+interface ReadOptions extends StackFileFlags {
+  /** Without it, the files are read without the cluster. */
+  lookup?: StackLookup;
+  /** Set for a deploy from this machine to a remote swarm. Returns the files of the stack's last deploy. */
+  fetchDeployedFiles?: ((stack: string) => Promise<string[]>) | undefined;
+}
+
+type LocatedInput = Awaited<ReturnType<typeof createLoadInput>>;
+
+/** An override file that git ignores has one developer's settings, such as open ports, unless the stack runs with it. */
+async function withoutPrivateOverride(
+  io: Io,
+  located: LocatedInput,
+  { fetchDeployedFiles }: ReadOptions,
+): Promise<LocatedInput> {
+  const { input, found } = located;
+  const { override, ...paths } = found;
+  if (!fetchDeployedFiles || override === undefined || !(await isIgnoredByGit(io, resolve(io.cwd, override))))
+    return located;
+  const { name } = examineStack(input);
+  const deployed = name === undefined ? [] : await fetchDeployedFiles(name);
+  if (deployed.some((file) => basename(file) === basename(override))) return located;
+  io.err(`Leaving out ${override}, which git ignores: to deploy it to a remote swarm, name both files with -c.\n`);
+  return {
+    ...located,
+    input: { ...input, files: input.files.slice(0, -1) },
+    found: { ...paths, files: paths.files.slice(0, -1) },
+  };
+}
 
 /** Loads the stack files that the command line selects, and prints their warnings on stderr. */
 export async function readStack(
@@ -122,7 +150,7 @@ export async function readStack(
   options: ReadOptions,
   overrides: Partial<LoadInput> = {},
 ): Promise<LoadedStack & { workingDir: string; found: StackFilePaths }> {
-  const { input, ...location } = await createLoadInput(io, options, overrides);
+  const { input, ...location } = await withoutPrivateOverride(io, await createLoadInput(io, options, overrides), options);
   const warn = ({ warnings }: LoadedStack | StackFileError): void => {
     for (const warning of warnings) io.err(`${warning}\n`);
   };

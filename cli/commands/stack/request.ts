@@ -1,7 +1,8 @@
 import type { BuildLimits } from '../../../model/follow/build-calls.js';
 import { QUESTION_CODES } from '../../../model/questions/question.js';
-import { NO_FINDINGS } from '../../../model/revision/sources.js';
+import { findDeploySources, NO_FINDINGS } from '../../../model/revision/sources.js';
 import { withBuiltImages, type NamedBuild, type ServiceBuild } from '../../../stackfiles/builds.js';
+import { fetchStackHistory } from '../../../client/history.js';
 import { checkPlan } from '../../../client/stack/deploy.js';
 import { fetchEnvFileDialect } from '../../../client/stack/env-file-dialect.js';
 import type { DeployOptions } from '../../../client/stack/submit-revision.js';
@@ -60,11 +61,14 @@ export async function buildDeployRequest(
     variableChanges = await resolveSetEnvVisibility(app, name, input, variableChanges);
     return previewVariableChanges(context, name, variableChanges);
   };
+  const fetchDeployedFiles = async (name: string): Promise<string[]> =>
+    findDeploySources((await fetchStackHistory(context, name, { withServices: false })).revisions)?.files ?? [];
   const { stack, project, builds, inactiveBuilds, localValues, workingDir, sources, warnings, captureFiles } =
     await loadWithTarget(app, { ...options, io, isRemote, hidesCluster: checkout !== undefined }, (io) =>
       loadToDeploy(io, operand, {
         ...options,
         isRemote,
+        fetchDeployedFiles: app.endpoint.isLocal || checkout ? undefined : fetchDeployedFiles,
         lookup: {
           fetchEnvFileDialect: (name) => fetchEnvFileDialect(context, name),
           fetchStoredVariables: previewStoredVariables,

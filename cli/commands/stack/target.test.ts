@@ -1,5 +1,10 @@
 import assert from 'node:assert/strict';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
+import type { Io } from '../../app.js';
 import { liveSwarm } from '../../testing/live-swarm.js';
 import { withFiles } from '../../testing/stack-files.js';
 
@@ -62,6 +67,40 @@ test('an override file that nobody has named gets a warning, unless the cluster 
   );
   const changed = await stack('deploy', { ...files, '.env': 'TAG=2' }, remote);
   assert.doesNotMatch(changed.err, /goes to a remote/);
+});
+
+test('a remote deploy reads an override file that git ignores only if -c names it, or the last deploy had it', async (t) => {
+  const { run, env } = await liveSwarm(t);
+  const cwd = mkdtempSync(join(tmpdir(), 'override-'));
+  t.after(() => rmSync(cwd, { recursive: true }));
+  const files = {
+    'compose.yaml': 'name: shop\nservices: {web: {image: "web:1"}}',
+    'compose.override.yaml': 'services: {web: {environment: {MODE: development}}}',
+    '.gitignore': 'compose.override.yaml',
+  };
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(cwd, name), text);
+  execFileSync('git', ['init', '--quiet'], { cwd });
+  const runHelper: Io['runHelper'] = (program, args) => {
+    const { status, stdout } = spawnSync(program, args, { encoding: 'utf8' });
+    return Promise.resolve({ code: status ?? undefined, output: stdout });
+  };
+  const deploy = async (flags = '', SWARM_HOST = `${env.SWARM_HOST},${env.SWARM_HOST}.absent`): Promise<string> => {
+    const io = { ...withFiles(files), cwd, runHelper, env: { ...env, SWARM_HOST } };
+    const { code, err } = await run(`swarm stack deploy --resolve-image never ${flags}`.trim(), io);
+    assert.equal(code, 0, err);
+    return err;
+  };
+  const hasOverride = async (): Promise<boolean> => (await run('swarm service inspect --pretty shop_web')).out.includes('MODE=');
+
+  assert.match(await deploy(), /^Leaving out compose\.override\.yaml, which git ignores/m);
+  assert.equal(await hasOverride(), false);
+  assert.match(await deploy('local', env.SWARM_HOST), /^Target: .*; compose\.yaml, compose\.override\.yaml;/);
+  await deploy('-c compose.yaml -c compose.override.yaml');
+  assert.doesNotMatch(await deploy(), /Leaving out|Warning/);
+  assert.equal(await hasOverride(), true);
+  await deploy('-c compose.yaml --accept omitted-file');
+  await deploy();
+  assert.equal(await hasOverride(), false);
 });
 
 test("staging starts no second server on production's volume", async (t) => {
