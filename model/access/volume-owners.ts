@@ -4,7 +4,7 @@
  * share these rules.
  */
 import { coversStack } from '../../lib/stack-patterns.js';
-import type { Confinement, Service, ServiceSpec } from '../../proto/types.js';
+import type { Confinement, Service, ServiceSpec, Volume } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
 import type { MissingRight } from './missing-rights.js';
 
@@ -56,6 +56,12 @@ export function isForeignVolume(
     (allowed) => allowed === name || allowed === source,
   );
 }
+
+/** `records` are those of a service's name, which a service of another stack may have had before. */
+export const listForeignAnonymousVolumes = (records: Iterable<Volume>, stack: string): Omit<MountedVolume, 'source'>[] =>
+  [...records].flatMap(({ name, anonymous }) =>
+    anonymous?.stack && anonymous.stack !== stack ? { name, creator: anonymous.stack } : [],
+  );
 
 export const describeForeignVolume = (
   subject: string,

@@ -21,7 +21,7 @@ export const FEATURES: readonly Feature[] = [
   {
     name: 'anonymous volumes that hold no task',
     level: 25,
-    indicators: ['AnonymousOwner.content', 'AnonymousOwner.image', 'AnonymousOwner.is_left'],
+    indicators: ['AnonymousOwner.content', 'AnonymousOwner.image', 'AnonymousOwner.is_left', 'AnonymousOwner.stack'],
   },
   {
     name: "volumes with Docker's semantics",

@@ -17,7 +17,7 @@ import {
 import { isTimeZoneMount } from '../../../model/access/host-uses.js';
 import { checkNoRightMissing, type MissingRight } from '../../../model/access/missing-rights.js';
 import { coversShare, HOST_NETWORK_SHARE, listStackShares } from '../../../model/access/shares.js';
-import { describeForeignVolume, hasStackPrefix, listInheritedVolumes } from '../../../model/access/volume-owners.js';
+import { describeForeignVolume, hasStackPrefix, listForeignAnonymousVolumes, listInheritedVolumes } from '../../../model/access/volume-owners.js';
 import { parseBuiltImageStack, findGrantedImageStack, isEscapedName } from '../../../model/image/built.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { findLastGoodServiceRevision } from '../../../model/revision/service-history.js';
@@ -179,7 +179,17 @@ export class StackAuthorizer {
     const stored = this.#view.services.byName(spec.name);
     if (stored) for (const version of [stored.spec, spec]) this.checkOwnership('service', version);
     else this.checkNew('service', spec);
-    return [...this.#listMissingForSpec(spec, subject), ...this.#listMissingForRoutes(spec, subject)];
+    return [
+      ...this.#listMissingForSpec(spec, subject),
+      ...this.#listMissingForRoutes(spec, subject),
+      ...(stored ? [] : this.#listForeignAnonymousVolumes(spec, subject)),
+    ];
+  }
+
+  #listForeignAnonymousVolumes(spec: ServiceSpec, subject: string): MissingRight[] {
+    return listForeignAnonymousVolumes(this.#view.volumes.byOwner(spec.name), this.#getStack(spec))
+      .filter(({ name, creator }) => !this.has(creator) && !this.#isShared(this.#getStack(spec), 'volume', name))
+      .map((volume) => ({ ...describeForeignVolume(subject, volume), remedy: 'Or give the service another name' }));
   }
 
   /** Checks the specifications whose rights the service may come to have. */

@@ -131,3 +131,19 @@ for (const origin of ['an administrator', 'an unchecked deploy'])
     assert.deepEqual(find().confinement?.inherited_volumes, ['shop_db_data']);
     await assert.rejects(ask(CI, 'createService', { spec: { ...makeApp('shop'), name: 'shop_other' } }), FOREIGN);
   });
+
+test('role deploy: a service whose name a purged stack has had does not get its anonymous volume', async () => {
+  const { store, ask } = await setUp();
+  const keep = (name: string, service: string, stack: string) => {
+    const object = makeVolume({ id: name, name, anonymous: { service, stack, slot: 1, target: '/data' } });
+    return store.update(() => [{ action: 'create', kind: 'volume', object }]);
+  };
+  await keep('aaaa', 'shop_eu_db', 'shop_eu');
+  await keep('bbbb', 'shop_db', 'shop');
+  const spec = serviceOf('shop', 'eu_db');
+  const requests = { createService: { spec }, deployStack: { stack: 'shop', id: 'r', services: [{ spec }] } };
+  for (const [method, request] of Object.entries(requests))
+    await assert.rejects(ask(CI, method, request), { code: 'UNCONFINED', message: /aaaa.*the stack shop_eu/ }, method);
+  await ask(CI, 'createService', { spec: serviceOf('shop', 'db') });
+  await ask(callAs('deploy', ['volume:aaaa']), 'createService', { spec });
+});

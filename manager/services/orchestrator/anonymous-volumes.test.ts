@@ -154,3 +154,10 @@ test('anonymous volumes: backup sets include them, and a restored one takes the 
   await c.settle(60_000);
   assert.deepEqual([describeTasks(c), c.volume(A).in_use], [[`running h2 ${B}`], false]);
 });
+
+test("anonymous volumes: the record names its service's stack, also after the service is gone", async () => {
+  const c = await startWithData({ labels: { [STACK_LABEL]: 'shop_eu' } });
+  await c.remove('db');
+  await c.settle(60_000);
+  assert.equal(c.volume(A).anonymous?.stack, 'shop_eu');
+});

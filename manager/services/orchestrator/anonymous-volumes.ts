@@ -1,6 +1,7 @@
 /** Stores which anonymous volumes the slots of a service keep (manager/rules/tasks/anonymous-volumes.ts). */
 import { formatRfc3339 } from '../../../lib/clock.js';
 import { ANONYMOUS_CONTENT_LEVEL } from '../../../model/features/levels.js';
+import { STACK_LABEL } from '../../../model/labels.js';
 import { getAnonymousOnLoss, mayBeData, selectMoreValuable } from '../../../model/volume/anonymous-content.js';
 import { wantsAnonymousData } from '../../../model/volume/anonymous.js';
 import { volumeAllows } from '../../../model/volume/arbiter.js';
@@ -8,7 +9,7 @@ import { markSplit, withCopy } from '../../../model/volume/copies.js';
 import { isSameMessage, makeVolume } from '../../../proto/objects.js';
 import type { AnonymousMount } from '../../../proto/gen/swarm/v1/AnonymousMount.js';
 import type { AnonymousOwner } from '../../../proto/gen/swarm/v1/AnonymousOwner.js';
-import type { Service, Task, Volume } from '../../../proto/types.js';
+import type { Service, ServiceSpec, Task, Volume } from '../../../proto/types.js';
 import { getClusterLevel } from '../../rules/objects/levels.js';
 import type { ReconcilePlan } from '../../rules/tasks/plan.js';
 import { hasTerminated, listSlotTasks } from '../../rules/tasks/task.js';
@@ -48,6 +49,11 @@ function setTaskVolumes(plan: ReconcilePlan, task: Task, anonymous_volumes: Anon
 
 const knowsContents = (view: StoreView): boolean => getClusterLevel(view) >= ANONYMOUS_CONTENT_LEVEL;
 
+function withStack(view: StoreView, owner: AnonymousOwner, { labels }: ServiceSpec): AnonymousOwner {
+  const stack = labels[STACK_LABEL];
+  return stack !== undefined && knowsContents(view) ? { ...owner, stack } : owner;
+}
+
 /** The tracker derives the same policy, but a task must not leave a store before it has. */
 const withOwner = (record: Volume, anonymous: AnonymousOwner): Volume => ({
   ...record,
@@ -76,7 +82,8 @@ function keepVolumes(
     const stored = plan.view.volumes.get(name);
     const found = content && knowsContents(plan.view) && { content, image: task.spec.container_spec.image };
     const mayExpire = docker_semantics && (!stored || stored.anonymous?.docker_semantics);
-    const owner = { service: spec.name, slot, target, ...found, ...(mayExpire && { docker_semantics }) };
+    const place = { service: spec.name, slot, target };
+    const owner = withStack(plan.view, { ...place, ...found, ...(mayExpire && { docker_semantics }) }, spec);
     const data = { id: name, name, node_id, generation: 1, has_data: true, survey: 'due' } as const;
     const record = makeVolume({ ...(stored ?? data), services: slot === 0 ? [] : [spec.name] });
     plan.changes.push({ action: stored ? 'update' : 'create', kind: 'volume', object: withOwner(record, owner) });
@@ -86,13 +93,13 @@ function keepVolumes(
 }
 
 /** Takes what the task's node has found into the records, and from there into the task. */
-const updateContents: TaskStep = (plan, _service, task) => {
+const updateContents: TaskStep = (plan, { spec }, task) => {
   const { view } = plan;
   if (!knowsContents(view)) return;
   const mounts = task.anonymous_volumes.map((mount) => {
     const record = view.volumes.get(mount.name);
     if (!record?.anonymous) return mount;
-    const owner = computeOwner(view, record, record.anonymous, task);
+    const owner = withStack(view, computeOwner(view, record, record.anonymous, task), spec);
     if (!isSameMessage(owner, record.anonymous)) plan.changes.push(buildVolumeUpdate(withOwner(record, owner)));
     return toAnonymousMount(mount.name, owner);
   });

@@ -4,7 +4,7 @@ import test from 'node:test';
 import { STACK_LABEL } from '../../../model/labels.js';
 import type { AnonymousVolume } from '../../../proto/gen/swarm/v1/AnonymousVolume.js';
 import type { ContainerSpecInput } from '../../../proto/gen/swarm/v1/ContainerSpec.js';
-import { makeNetwork, makeNode, makeStackRevision } from '../../../proto/objects.js';
+import { makeNetwork, makeNode, makeStackRevision, makeVolume } from '../../../proto/objects.js';
 import { ask } from '../../testing/questions.js';
 import { specOf, VolumeCluster, type SpecOverrides } from '../../testing/volume-cluster.js';
 
@@ -128,6 +128,16 @@ test("a stack asks before its own volume is another stack's, but not as a reader
   assert.equal(await deploy('tools', { labels: { [STACK_LABEL]: 'tools' }, mounts: ['shop_db_data'] }), '', 'external');
   await cluster.deploy('staging_app', inStack('staging', 'shop_db_data'));
   assert.equal(await deploy('staging', inStack('staging', 'shop_db_data')), '');
+});
+
+test("a stack asks before a new service gets another stack's anonymous volume by its name", async () => {
+  const cluster = await start();
+  const anonymous = { service: 'shop_eu_db', stack: 'shop_eu', slot: 1, target: '/data' };
+  await cluster.change({ action: 'create', kind: 'volume', object: makeVolume({ id: 'a', name: 'a', anonymous }) });
+  const deploy = (stack: string) =>
+    ask(cluster, { shop_eu_db: { labels: { [STACK_LABEL]: stack }, mounts: [] } }, { stack });
+  assert.match(await deploy('shop'), /^FOREIGN_DATA service shop_eu_db gets an anonymous volume of the stack shop_eu/);
+  assert.equal(await deploy('shop_eu'), '');
 });
 
 test('separate copies are no consent to split a database that its node has found, whatever the image', async () => {

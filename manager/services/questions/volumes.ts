@@ -1,5 +1,6 @@
 /** Asks about volumes that would have other data than their file suggests. */
-import { hasStackPrefix } from '../../../model/access/volume-owners.js';
+import { hasStackPrefix, listForeignAnonymousVolumes } from '../../../model/access/volume-owners.js';
+import { STACK_LABEL } from '../../../model/labels.js';
 import { createQuestion } from '../../../model/questions/question.js';
 import { listFormerDockerServices } from '../../../model/revision/docker-services.js';
 import { listMountedVolumes } from '../../../model/stack/own-volumes.js';
@@ -19,7 +20,7 @@ export const findForeignVolumes: QuestionRule = ({ services, deploy }, { view, h
   const stored = deploy ? [...view.services.byStack(deploy.stack)].map(({ spec }) => spec) : [];
   const mounted = [...stored, ...services.flatMap(({ before }) => before ?? [])].flatMap(listMountedVolumes);
   const previous = new Set(mounted.map(([name]) => name));
-  return services.flatMap(({ spec }) =>
+  const named = services.flatMap(({ spec }) =>
     listMountedVolumes(spec).flatMap(([name, stack]) => {
       if (stack === undefined || previous.has(name)) return [];
       const other = [...view.volumes.byName(name)].find(({ creator }) => creator !== '' && creator !== stack);
@@ -30,6 +31,15 @@ export const findForeignVolumes: QuestionRule = ({ services, deploy }, { view, h
       return isMeant ? [] : createQuestion('FOREIGN_DATA', [name], text);
     }),
   );
+  const anonymous = services.flatMap(({ spec }) => {
+    const stack = spec.labels[STACK_LABEL];
+    if (stack === undefined || view.services.byName(spec.name)) return [];
+    return listForeignAnonymousVolumes(view.volumes.byOwner(spec.name), stack).map(({ name, creator }) => {
+      const text = `service ${spec.name} gets an anonymous volume of the stack ${creator}, which had a service of that name. Give it another name`;
+      return createQuestion('FOREIGN_DATA', [name], text);
+    });
+  });
+  return [...named, ...anonymous];
 };
 
 /** A stack that this swarm has had before finds its own volumes. */

@@ -12,11 +12,13 @@ export interface AnonymousOwnerInput {
   'is_left'?: (boolean);
   'docker_semantics'?: (boolean);
   'unused_since'?: (string);
+  'stack'?: (string);
   '_content'?: "content";
   '_image'?: "image";
   '_is_left'?: "is_left";
   '_docker_semantics'?: "docker_semantics";
   '_unused_since'?: "unused_since";
+  '_stack'?: "stack";
 }
 
 export interface AnonymousOwner {
@@ -28,4 +30,5 @@ export interface AnonymousOwner {
   'is_left'?: (boolean);
   'docker_semantics'?: (boolean);
   'unused_since'?: (string);
+  'stack'?: (string);
 }
