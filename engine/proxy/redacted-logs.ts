@@ -1,12 +1,12 @@
 /** Forwards a request for a container's log to the engine, and redacts each line of the response. */
-import type { ServerResponse } from 'node:http';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream/promises';
 import { readReply, type EngineClient } from '../client.js';
 import { setHeaders } from '../http/headers.js';
 import { parseFlag } from '../http/query.js';
 import type { RequestTarget } from '../http/target.js';
 import { buildFrame, ENGINE_ERROR_STREAM, STDERR, STDOUT } from '../streams/frames.js';
-import { LogParser, redactLine, type EngineLogLine } from '../streams/logs.js';
+import { formatLogSince, LINE_PARTS_MAX, LogParser, redactLine, type EngineLogLine } from '../streams/logs.js';
 import { sendEngineReply } from './translate.js';
 
 /** How to redact the log of one container. */
@@ -23,6 +23,31 @@ export type FindLogRedaction = (containerId: string) => LogRedaction | undefined
 export const parseLogRequest = (method: string | undefined, path: string): string | undefined =>
   method === 'GET' ? /^\/containers\/(.+)\/logs$/s.exec(path)?.[1] : undefined;
 
+type OpenLog = (query: URLSearchParams) => Promise<IncomingMessage>;
+
+/**
+ * Engines count the parts of a long line as lines, so a tail may begin in the middle of a value, whose end would not be
+ * recognized. The parts share their timestamp. So this returns a query for a longer tail, from the first line's time on.
+ */
+async function extendTailToLineStart(open: OpenLog, query: URLSearchParams, tty: boolean): Promise<URLSearchParams> {
+  const tail = Number(query.get('tail'));
+  if (!(tail > 0)) return query;
+  const params = Object.fromEntries(query);
+  const first = await readFirstLine(await open(new URLSearchParams({ ...params, follow: 'false' })), tty);
+  if (!first?.timestamp) return query;
+  return new URLSearchParams({ ...params, since: formatLogSince(first.timestamp), tail: String(tail + LINE_PARTS_MAX) });
+}
+
+async function readFirstLine(source: IncomingMessage, tty: boolean): Promise<EngineLogLine | undefined> {
+  if (source.statusCode !== 200) return void source.destroy();
+  const parser = new LogParser({ tty });
+  for await (const chunk of source) {
+    const [line] = parser.push(chunk as Buffer);
+    if (line) return line;
+  }
+  return parser.end()[0];
+}
+
 /**
  * The parts of a long line are joined, so that a value is found across them. `details` is not passed on, since the
  * engine would put its text between these parts.
@@ -38,8 +63,9 @@ export async function forwardRedactedLogs(
   engineQuery.delete('details');
   const disconnected = new AbortController();
   response.once('close', () => disconnected.abort());
-  const url = `/containers/${containerId}/logs?${engineQuery.toString()}`;
-  const source = await engine.open('GET', url, { apiVersion, signal: disconnected.signal });
+  const open: OpenLog = (params) =>
+    engine.open('GET', `/containers/${containerId}/logs?${params.toString()}`, { apiVersion, signal: disconnected.signal });
+  const source = await open(await extendTailToLineStart(open, engineQuery, tty));
   if (source.statusCode !== 200) return sendEngineReply({ response }, await readReply(source));
   setHeaders(response, source.rawHeaders, ['content-length']);
   response.writeHead(200).flushHeaders();

@@ -59,6 +59,7 @@ const KEPT_BYTES_MAX = limits.log_line_bytes_max + TIMESTAMP_BYTES_MAX + 2;
 const TRUNCATION_NOTICE = Buffer.from(` … [cut after ${limits.log_line_bytes_max} bytes]`);
 /** The size of the parts into which engines split a long line. */
 const PART_BYTES = 16 * 1024;
+export const LINE_PARTS_MAX = limits.log_line_bytes_max / PART_BYTES;
 const EMPTY_BUFFER = Buffer.alloc(0);
 const NEWLINE = 0x0a;
 /** A terminal ends lines with CR LF. */

@@ -38,6 +38,9 @@ export async function checkSealedLogs(lab: Lab, dir: string, read: (line: string
   };
   await expectMasked('the timeline', () => read('swarm timeline --details vault'));
   await checkLogs();
+  // The engine counts the parts of the long line, so its last two begin inside the value.
+  for (const service of ['vault_fails', 'vault_terminal'])
+    assert.match(await read(`swarm logs --raw --tail 2 ${service}`), /^x+\$\{stored:PW\}\s+\$\{stored:PW\}$/);
   await expectMasked('a search', () => read('swarm logs --grep denied vault_fails'));
   assert.equal(await read('swarm logs --grep pl4nted vault_fails || true'), '');
 
