@@ -6,6 +6,7 @@ import type { IncomingMessage } from 'node:http';
 import { parseForEngine } from '../../engine/http/body.js';
 import { parseUserHeader } from '../../engine/container-location.js';
 import type { Log } from '../../lib/log.js';
+import { maskPasswords } from '../../model/access/passwords.js';
 import type { ClusterCall, ImageLoad, TaskContainerAccess } from '../../model/cluster-api.js';
 import type { EventFeed } from '../events.js';
 import type { ApiRequest, AccessedObject } from './destination.js';
@@ -34,9 +35,12 @@ export class Auditor {
     } else if (accessed?.kind === 'container' && accessed.call.action !== undefined) {
       const { action } = accessed.call;
       const { task, node, id } = accessed.container;
-      const details = { user: getUserName(request, call), task, node, ...(command !== undefined && { command }) };
-      this.#log.info({ ...details, action, container: id }, 'somebody works in a container');
-      this.#events.publishAuditEvent({ action, container_id: id, attributes: { name: task, ...details } });
+      const details = { user: getUserName(request, call), task, node };
+      // Arguments may be passwords, and the log is shipped elsewhere. Only an admin gets the event's command.
+      const program = command && maskPasswords(command.split(' ', 1).join());
+      this.#log.info({ ...details, ...(program && { program }), action, container: id }, 'somebody works in a container');
+      const attributes = { name: task, ...details, ...(command !== undefined && { command }) };
+      this.#events.publishAuditEvent({ action, container_id: id, attributes });
     }
   }
 
