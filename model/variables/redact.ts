@@ -111,11 +111,11 @@ function* findMatchesAtTruncations(text: string, needles: readonly Needle[]): It
 }
 
 /** Overlapping spans are replaced together, with no original character left between their placeholders. */
-function replaceSpans(text: string, spans: MatchSpan[]): string {
+function replaceSpans(text: string, spans: MatchSpan[], format: (name: string) => string): string {
   let [result, from, lastName] = ['', 0, ''];
   for (const { name, start, end } of spans.sort((a, b) => a.start - b.start || b.end - a.end)) {
     if (end <= from) continue;
-    if (start >= from || name !== lastName) result += text.slice(from, start) + formatPlaceholder(name);
+    if (start >= from || name !== lastName) result += text.slice(from, start) + format(name);
     [from, lastName] = [end, name];
   }
   return result + text.slice(from);
@@ -143,11 +143,11 @@ function listNeedles({ values, plainNames, templates }: SealedValues): Record<'n
 }
 
 /** Searches each possible decoding of the text (without escapes or quoting), and maps the matches back to it. */
-function redactMatches(text: string, findMatches: (decoded: string) => MatchSpan[]): string {
+function redactMatches(text: string, findMatches: (decoded: string) => MatchSpan[], format = formatPlaceholder): string {
   const spans = listDecodings(text).flatMap(({ text: decoded, toOriginal }) =>
     findMatches(decoded).map(({ name, start, end }) => ({ name, start: toOriginal(start), end: toOriginal(end) })),
   );
-  return replaceSpans(text, spans);
+  return replaceSpans(text, spans, format);
 }
 
 /** Returns a message with the sealed values redacted, and also their fragments. */
@@ -163,12 +163,12 @@ export function redactValues(text: string, sealed: SealedValues): string {
 /**
  * Returns the redactor for the lines of a log, or undefined if there is nothing to search for. It leaves fragments
  * alone: visitors write into logs, as by the path of a request. If a fragment were replaced, a reader who knows how a
- * value begins could guess the rest, one character at a time.
+ * value begins could guess the rest, one character at a time. `format` returns what replaces a value.
  */
-export function createLogRedactor(sealed: SealedValues): TextRedactor | undefined {
+export function createLogRedactor(sealed: SealedValues, format = formatPlaceholder): TextRedactor | undefined {
   const needles = Object.values(listNeedles(sealed)).flat();
   if (needles.length === 0) return undefined;
-  return (text) => redactMatches(text, (decoded) => findWholeMatches(decoded, needles));
+  return (text) => redactMatches(text, (decoded) => findWholeMatches(decoded, needles), format);
 }
 
 /** Like `createLogRedactor`, for a log that belongs to no container. A name may have several values. */

@@ -1,4 +1,5 @@
 /** The context that each call handler of the web UI gets. */
+import { LogMasker } from '../../model/access/log-masker.js';
 import type { ClusterCall } from '../../model/cluster-api.js';
 import type { GrantHolder } from '../../proto/rpc/caller.js';
 import type { WebUiBackend } from './backend.js';
@@ -29,3 +30,11 @@ export const createUserCall = ({ call, user }: WebUiCallContext): ClusterCall =>
   ...call,
   caller: { kind: 'user', holder: user },
 });
+
+/** The server reads logs with full rights, and shows a service's values only to an admin. */
+export const createLogMasker = ({ mirror, user }: Pick<WebUiCallContext, 'mirror' | 'user'>): LogMasker =>
+  new LogMasker({
+    findTask: (id) => mirror.state.tasks.get(id),
+    findService: (name) => mirror.state.services.values().find(({ spec }) => spec.name === name),
+    maySeeValues: () => user.role === 'admin',
+  });

@@ -4,6 +4,7 @@
  */
 import { filterLazyList } from '../../../lib/listing.js';
 import { splitFilters } from '../../../model/access/label-filter.js';
+import { LogMasker } from '../../../model/access/log-masker.js';
 import { checkRole } from '../../../model/access/roles.js';
 import type { MethodsWithMinRole } from '../../../model/access/table.js';
 import { CLUSTER_CALL_ROLES } from '../../../model/access/table.js';
@@ -11,7 +12,7 @@ import type { ClusterApi, ClusterMethod, StreamSink } from '../../../model/clust
 import type { ListRequest } from '../../../proto/gen/swarm/v1/ListRequest.js';
 import type { GrantHolder } from '../../../proto/rpc/caller.js';
 import type { Store, StoreView } from '../../store/types.js';
-import { RESPONSE_REDACTORS } from './redactors.js';
+import { RESPONSE_REDACTORS, type ResponseRedactor } from './redactors.js';
 import { createRestrictedStore, REQUEST_CHECKS } from './restricted-store.js';
 import { StackAuthorizer } from './stack-authorizer.js';
 
@@ -64,9 +65,7 @@ type PerMethod<Row> = Partial<Record<ClusterMethod, Row>>;
 const requestChecks = REQUEST_CHECKS as PerMethod<
   (request: object, authorizer: StackAuthorizer, view: StoreView) => void
 >;
-const redactors = RESPONSE_REDACTORS as PerMethod<
-  (value: unknown, authorizer: StackAuthorizer, view: StoreView) => unknown
->;
+const redactors = RESPONSE_REDACTORS as PerMethod<ResponseRedactor<unknown>>;
 const listFilters = LIST_FILTERS as PerMethod<(list: unknown, fits: LabelPredicate) => unknown>;
 
 /**
@@ -81,7 +80,12 @@ export async function runGuardedCall(
 ): Promise<unknown> {
   checkRole(holder, CLUSTER_CALL_ROLES[name], `the call ${name.charAt(0).toUpperCase()}${name.slice(1)}`);
   const createAuthorizer = (): StackAuthorizer => new StackAuthorizer(store.view, holder);
-  const redact = (value: unknown): unknown => redactors[name]?.(value, createAuthorizer(), store.view);
+  const logs = new LogMasker({
+    findTask: (id) => store.view.tasks.get(id),
+    findService: (service) => store.view.services.byName(service),
+    maySeeValues: (service) => service !== undefined && createAuthorizer().owns(service.spec),
+  });
+  const redact = (value: unknown): unknown => redactors[name]?.(value, createAuthorizer(), store.view, logs);
   const check = requestChecks[name];
   if (check) {
     await barrier();

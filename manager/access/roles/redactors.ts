@@ -14,16 +14,19 @@ import {
   hideTaskValues,
   hideVolumeValues,
 } from '../../../model/access/hiding.js';
+import type { LogMasker } from '../../../model/access/log-masker.js';
 import { hideEntryValues } from '../../../model/access/visible-keys.js';
 import type { MethodsWithMinRole } from '../../../model/access/table.js';
 import type { MethodResponse } from '../../../model/cluster-api.js';
 import { parseVariableSecretName } from '../../../model/variables/names.js';
+import type { SearchLogsResponse } from '../../../proto/gen/swarm/v1/SearchLogsResponse.js';
+import type { ServiceLogsResponse } from '../../../proto/gen/swarm/v1/ServiceLogsResponse.js';
 import type { Config, Network, Secret, Service, StackRevision, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import type { StackAuthorizer } from './stack-authorizer.js';
 
 type ObjectRedactor<Value> = (value: Value, authorizer: StackAuthorizer) => Value;
-type ResponseRedactor<Value> = (value: Value, authorizer: StackAuthorizer, view: StoreView) => Value;
+export type ResponseRedactor<Value> = (value: Value, authorizer: StackAuthorizer, view: StoreView, logs: LogMasker) => Value;
 
 const unchanged = <Value>(value: Value): Value => value;
 
@@ -188,12 +191,12 @@ export const RESPONSE_REDACTORS: {
       ),
     }),
   }),
-  serviceLogs: unchanged,
-  searchLogs: unchanged,
+  serviceLogs: (message, _authorizer, _view, logs) => logs.maskResponse(message as ServiceLogsResponse),
+  searchLogs: (message, _authorizer, _view, logs) => logs.maskResponse(message as SearchLogsResponse),
   /** The cluster's event history and audit log. */
-  timeline: (message, authorizer) => ({
+  timeline: (message, authorizer, _view, logs) => ({
     ...message,
-    entries: message.entries.map((entry) => (authorizer.has(entry.stack) ? entry : hideEntryValues(entry))),
+    entries: message.entries.map((entry) => (authorizer.has(entry.stack) ? entry : logs.maskEntry(hideEntryValues(entry)))),
   }),
   getUsage: unchanged,
 };

@@ -6,6 +6,7 @@
  * say which values it used. Pure.
  */
 import { must } from '../../../lib/assert.js';
+import { getServiceMasker } from '../../../model/access/log-masker.js';
 import { PLAIN_VARIABLE_LABEL } from '../../../model/labels.js';
 import { isRevisionInProgress } from '../../../model/revision/stack-history.js';
 import {
@@ -48,12 +49,13 @@ export function readStackVariables(view: StoreView, stack: string): StackVariabl
 export const listStoredValues = (view: StoreView, stack: string): Secret[] =>
   [...view.secrets.values()].filter(({ spec }) => spec.name.startsWith(`${stack}/`));
 
-/** Returns a redactor for logs that may quote any of the stack's sealed values, also an earlier one. */
+/** Returns a redactor for logs that may quote the passwords of the stack's services, or any of its sealed values. */
 export function createStackLogRedactor(view: StoreView, stack: string): TextRedactor {
   const values = listStoredValues(view, stack)
     .filter((secret) => !isPlain(secret))
     .map((secret) => [parseValueName(secret).name, secret.spec.data.toString()] as const);
-  return createValueRedactor(values);
+  const redactors = [createValueRedactor(values), ...Array.from(view.services.byStack(stack), getServiceMasker)];
+  return (text) => redactors.reduce((result, redact) => redact(result), text);
 }
 
 export interface VariableValue {

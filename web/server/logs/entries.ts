@@ -3,14 +3,13 @@
  * view. Each entry gets a position: a timestamp with a tie-breaker, which sorts as text.
  */
 import { FIRST_STAMP, parseLogStamp } from '../../../lib/log-stamp.js';
-import { maskTimelineEntry } from '../../../model/access/passwords.js';
 import { describeEntry, getEntryTone } from '../../../model/timeline/sentences.js';
 import type { TimelineEntry } from '../../../model/timeline/types.js';
 import type { LogLine as StoredLine } from '../../../proto/gen/swarm/v1/LogLine.js';
 import type { TimelineRequest } from '../../../proto/gen/swarm/v1/TimelineRequest.js';
 import { type LogEvent, type LogLine, type LogSource, type LogEntryPosition } from '../../protocol/logs.js';
 import type { WebUiCallContext } from '../context.js';
-import { hideEntryUnlessAdmin } from '../../../model/access/visible-keys.js';
+import { redactEntry } from '../timeline/read-timeline.js';
 
 export const LINE_BYTES_MAX = 32 * 1024;
 
@@ -65,7 +64,7 @@ export interface LogEventQuery extends Partial<Pick<TimelineRequest, 'since' | '
  * whose history is missing.
  */
 export function readEvents(
-  { cluster, call, user }: Pick<WebUiCallContext, 'cluster' | 'call' | 'user'>,
+  { cluster, call, user, mirror }: WebUiCallContext,
   { source, hasLines, ...range }: LogEventQuery,
   onEntry: (at: LogEntryPosition, event?: LogEvent) => void,
 ): Promise<void> {
@@ -79,7 +78,7 @@ export function readEvents(
           onEntry(
             at,
             belongsToSource(source, entry) && !isRedundant
-              ? toLogEvent(at, maskTimelineEntry(hideEntryUnlessAdmin(user.role, entry)))
+              ? toLogEvent(at, redactEntry({ user, mirror }, entry))
               : undefined,
           );
       }

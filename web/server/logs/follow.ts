@@ -18,7 +18,7 @@ import {
   type LogChunk,
   type LogEntryPosition,
 } from '../../protocol/logs.js';
-import type { WebUiCallContext } from '../context.js';
+import { createLogMasker, type WebUiCallContext } from '../context.js';
 import { waitForDrain, type CallChannel } from '../call-handler.js';
 import { readEvents, LinePositioner } from './entries.js';
 import { followSearch } from './follow-search.js';
@@ -116,6 +116,7 @@ class LogFollower {
     const { cluster, call } = this.#context;
     const signal = AbortSignal.any([call.signal, this.#skipAhead.signal]);
     this.#taskStates = new Map();
+    const masker = createLogMasker(this.#context);
     const write = ({ lines = [], notice = '' }: Partial<ServiceLogsResponse>): boolean => {
       if (signal.aborted) return true;
       if (notice !== '' && this.#notices.size < NOTICES_MAX) this.#notices.add(notice);
@@ -130,7 +131,7 @@ class LogFollower {
         },
         { ...call, signal },
         {
-          write: (message) => write(message as Partial<ServiceLogsResponse>),
+          write: (message) => write(masker.maskResponse(message as Partial<ServiceLogsResponse>)),
           onDrain: (listener) => this.#drainListeners.push(listener),
         },
       )

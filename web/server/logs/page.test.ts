@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { must } from '../../../lib/assert.js';
+import { makeService } from '../../../proto/objects.js';
 import type { PageDirection, LogCounts, LogPage, LogQuery, LogEntryPosition } from '../../protocol/logs.js';
 import { ALL_OF_WEB, LogCluster, timeAt } from '../testing/log-cluster.js';
 import { countMatches } from './counts.js';
@@ -139,4 +140,17 @@ test('log counts: without a range they reach from the first match to now, and wi
   assert.deepEqual(await counted({ pattern: 'pay' }), [120_000, ['10: 2', '59: 1']]);
   assert.deepEqual(await counted({ since: timeAt(0), until: timeAt(60_000) }), [60_000, ['0: 1']]);
   assert.deepEqual(await counted({ pattern: 'nothing' }), [0, []]);
+});
+
+test("log pages: only an admin gets the service's passwords, in lines and in the last lines of a failed task", async () => {
+  const cluster = new LogCluster();
+  const task_template = { container_spec: { env: ['DATABASE_URL=postgres://postgres:open-sesame@db'] } };
+  cluster.mirror.state.services.set('s', makeService({ id: 's', spec: { name: 'web', task_template } }));
+  cluster.print('a', 1, 'wrong: open-sesame');
+  cluster.note(2, { type: 'task.last_lines', subject: { id: 'gone', name: 'gone' }, log_lines: ['bye open-sesame'] });
+  assert.match(JSON.stringify(await latest(cluster)), /wrong: \(hidden\).*bye \(hidden\)/);
+  const { context } = cluster;
+  const asAdmin = { ...context, user: { ...context.user, role: 'admin' as const } };
+  const page = await readLogPage({ query: ALL_OF_WEB, toward: 'earlier', from: null }, asAdmin);
+  assert.match(JSON.stringify(page), /wrong: open-sesame.*bye open-sesame/);
 });

@@ -9,7 +9,7 @@ import type { LogOrigin } from '../../../proto/gen/swarm/v1/LogOrigin.js';
 import type { SearchLogsRequest } from '../../../proto/gen/swarm/v1/SearchLogsRequest.js';
 import type { SearchLogsResponse } from '../../../proto/gen/swarm/v1/SearchLogsResponse.js';
 import type { PageDirection, LogLine, LogQuery, LogViewTimeRange } from '../../protocol/logs.js';
-import type { WebUiCallContext } from '../context.js';
+import { createLogMasker, type WebUiCallContext } from '../context.js';
 import { LINE_BYTES_MAX, LinePositioner } from './entries.js';
 
 export const PAGE_LINES = 1_000;
@@ -45,13 +45,14 @@ export async function searchLogs(
   const streams = { stdout: logKind !== 'stderr', stderr: true, requests: logKind === 'requests' };
   const metadata: SearchMetadata = { origins: new Map(), gaps: [], notices: [] };
   const stop = new AbortController();
+  const masker = createLogMasker(context);
   const write = (response: Partial<SearchLogsResponse>): boolean => {
     const { origins = [], gaps = [], missing = [], notes = [] } = response;
     for (const origin of origins) metadata.origins.set(origin.task_id, origin);
     for (const gap of gaps) metadata.gaps.push(gap);
     const notices = new Set([...metadata.notices, ...missing.map(({ message }) => message), ...notes]);
     metadata.notices = [...notices].slice(0, NOTICES_MAX);
-    if (!stop.signal.aborted && !onResponse(response)) stop.abort();
+    if (!stop.signal.aborted && !onResponse(masker.maskResponse(response))) stop.abort();
     return true;
   };
   await cluster

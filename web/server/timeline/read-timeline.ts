@@ -6,7 +6,7 @@ import { maskTimelineEntry } from '../../../model/access/passwords.js';
 import type { TimelineEntry } from '../../../model/timeline/types.js';
 import type { TimelineRequest } from '../../../proto/gen/swarm/v1/TimelineRequest.js';
 import type { TimelineResponse } from '../../../proto/gen/swarm/v1/TimelineResponse.js';
-import type { WebUiCallContext } from '../context.js';
+import { createLogMasker, type WebUiCallContext } from '../context.js';
 import { hideEntryUnlessAdmin } from '../../../model/access/visible-keys.js';
 import { collapseTerminalEntries } from '../terminal/scripts.js';
 
@@ -20,24 +20,25 @@ export function parseTimeField(field: string, value: string, clock: Clock): stri
   return formatRfc3339(at);
 }
 
+/** Hides the values that the user may not see, and masks the passwords in the rest. */
+export const redactEntry = (context: Pick<WebUiCallContext, 'mirror' | 'user'>, entry: TimelineEntry): TimelineEntry =>
+  createLogMasker(context).maskEntry(maskTimelineEntry(hideEntryUnlessAdmin(context.user.role, entry)));
+
 /**
  * Passes the entries to `onEntries`, and hides the values that the user may not see. `collapseTerminalEntries` merges
  * into one entry the two exec entries that the web UI causes when it opens a terminal in a task. Resolves at the end of
  * the stream, or when the call is cancelled.
  */
 export async function streamTimeline(
-  { cluster, call, user }: WebUiCallContext,
+  context: WebUiCallContext,
   query: TimelineReadQuery,
   onEntries: (entries: TimelineEntry[], position: string) => void,
 ): Promise<void> {
   const write = ({ entries, position }: TimelineResponse): boolean => {
-    onEntries(
-      collapseTerminalEntries(entries).map((entry) => maskTimelineEntry(hideEntryUnlessAdmin(user.role, entry))),
-      position,
-    );
+    onEntries(collapseTerminalEntries(entries).map((entry) => redactEntry(context, entry)), position);
     return true;
   };
-  await cluster.timeline(query, call, { write, onDrain: (listener) => listener() });
+  await context.cluster.timeline(query, context.call, { write, onDrain: (listener) => listener() });
 }
 
 export interface TimelineHistory {

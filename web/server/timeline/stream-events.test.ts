@@ -8,6 +8,7 @@ import type { TimelineNote } from '../../../model/timeline/types.js';
 import type { Role } from '../../protocol/messages.js';
 import type { TimelineEvent, TimelineEventsUpdate, TimelineEventsRequest } from '../../protocol/timeline.js';
 import type { WebUiCallContext } from '../context.js';
+import { ClusterMirror } from '../mirror.js';
 import { streamTimelineEvents } from './stream-events.js';
 
 const web = { subject: { kind: 'service', name: 'shop_web' }, service: 'shop_web', stack: 'shop' };
@@ -36,7 +37,7 @@ async function setUp(t: TestContext) {
   };
   const clock = { now: () => world.clock.now(), after };
   const open = (request: Partial<TimelineEventsRequest> = {}, role: Role = 'admin') => {
-    const context = { cluster: { timeline: stream }, clock, call: localCall(stop.signal), user: { role } };
+    const context = { cluster: { timeline: stream }, clock, mirror: new ClusterMirror(), call: localCall(stop.signal), user: { role } };
     const news = new EventEmitter();
     const changes: TimelineEventsUpdate[] = [];
     const rows = new Map<string, TimelineEvent>();
