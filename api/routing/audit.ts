@@ -38,7 +38,10 @@ export class Auditor {
       const details = { user: getUserName(request, call), task, node };
       // Arguments may be passwords, and the log is shipped elsewhere. Only an admin gets the event's command.
       const program = command && maskPasswords(command.split(' ', 1).join());
-      this.#log.info({ ...details, ...(program && { program }), action, container: id }, 'somebody works in a container');
+      this.#log.info(
+        { ...details, ...(program && { program }), action, container: id },
+        'somebody works in a container',
+      );
       const attributes = { name: task, ...details, ...(command !== undefined && { command }) };
       this.#events.publishAuditEvent({ action, container_id: id, attributes });
     }

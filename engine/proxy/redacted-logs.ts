@@ -35,7 +35,11 @@ async function extendTailToLineStart(open: OpenLog, query: URLSearchParams, tty:
   const params = Object.fromEntries(query);
   const first = await readFirstLine(await open(new URLSearchParams({ ...params, follow: 'false' })), tty);
   if (!first?.timestamp) return query;
-  return new URLSearchParams({ ...params, since: formatLogSince(first.timestamp), tail: String(tail + LINE_PARTS_MAX) });
+  return new URLSearchParams({
+    ...params,
+    since: formatLogSince(first.timestamp),
+    tail: String(tail + LINE_PARTS_MAX),
+  });
 }
 
 async function readFirstLine(source: IncomingMessage, tty: boolean): Promise<EngineLogLine | undefined> {
@@ -64,7 +68,10 @@ export async function forwardRedactedLogs(
   const disconnected = new AbortController();
   response.once('close', () => disconnected.abort());
   const open: OpenLog = (params) =>
-    engine.open('GET', `/containers/${containerId}/logs?${params.toString()}`, { apiVersion, signal: disconnected.signal });
+    engine.open('GET', `/containers/${containerId}/logs?${params.toString()}`, {
+      apiVersion,
+      signal: disconnected.signal,
+    });
   const source = await open(await extendTailToLineStart(open, engineQuery, tty));
   if (source.statusCode !== 200) return sendEngineReply({ response }, await readReply(source));
   setHeaders(response, source.rawHeaders, ['content-length']);

@@ -58,7 +58,10 @@ export function isForeignVolume(
 }
 
 /** `records` are those of a service's name, which a service of another stack may have had before. */
-export const listForeignAnonymousVolumes = (records: Iterable<Volume>, stack: string): Omit<MountedVolume, 'source'>[] =>
+export const listForeignAnonymousVolumes = (
+  records: Iterable<Volume>,
+  stack: string,
+): Omit<MountedVolume, 'source'>[] =>
   [...records].flatMap(({ name, anonymous }) =>
     anonymous?.stack && anonymous.stack !== stack ? { name, creator: anonymous.stack } : [],
   );

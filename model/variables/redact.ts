@@ -143,7 +143,11 @@ function listNeedles({ values, plainNames, templates }: SealedValues): Record<'n
 }
 
 /** Searches each possible decoding of the text (without escapes or quoting), and maps the matches back to it. */
-function redactMatches(text: string, findMatches: (decoded: string) => MatchSpan[], format = formatPlaceholder): string {
+function redactMatches(
+  text: string,
+  findMatches: (decoded: string) => MatchSpan[],
+  format = formatPlaceholder,
+): string {
   const spans = listDecodings(text).flatMap(({ text: decoded, toOriginal }) =>
     findMatches(decoded).map(({ name, start, end }) => ({ name, start: toOriginal(start), end: toOriginal(end) })),
   );

@@ -150,7 +150,11 @@ export async function readStack(
   options: ReadOptions,
   overrides: Partial<LoadInput> = {},
 ): Promise<LoadedStack & { workingDir: string; found: StackFilePaths }> {
-  const { input, ...location } = await withoutPrivateOverride(io, await createLoadInput(io, options, overrides), options);
+  const { input, ...location } = await withoutPrivateOverride(
+    io,
+    await createLoadInput(io, options, overrides),
+    options,
+  );
   const warn = ({ warnings }: LoadedStack | StackFileError): void => {
     for (const warning of warnings) io.err(`${warning}\n`);
   };

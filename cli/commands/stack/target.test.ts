@@ -90,7 +90,8 @@ test('a remote deploy reads an override file that git ignores only if -c names i
     assert.equal(code, 0, err);
     return err;
   };
-  const hasOverride = async (): Promise<boolean> => (await run('swarm service inspect --pretty shop_web')).out.includes('MODE=');
+  const hasOverride = async (): Promise<boolean> =>
+    (await run('swarm service inspect --pretty shop_web')).out.includes('MODE=');
 
   assert.match(await deploy(), /^Leaving out compose\.override\.yaml, which git ignores/m);
   assert.equal(await hasOverride(), false);

@@ -14,7 +14,8 @@ const toLine = (task_id: string) => ({ task_id, data: Buffer.from(`cannot reach 
 test("roles: logs mask a service's passwords for those who may not see its values", async () => {
   const { store, clock, asAdmin } = await twoStacks();
   const task_template = { container_spec: { env: [`DATABASE_URL=${URL}`] } };
-  for (const stack of ['shop', 'bank']) await asAdmin('createService', { spec: serviceOf(stack, 'app', { task_template }) });
+  for (const stack of ['shop', 'bank'])
+    await asAdmin('createService', { spec: serviceOf(stack, 'app', { task_template }) });
   const service_id = store.view.services.byName('bank_app')?.id ?? '';
   const object = makeTask({ id: 'live', service_id, service_name: 'bank_app' });
   await store.update(() => [{ action: 'create', kind: 'task', object }]);

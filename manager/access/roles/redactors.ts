@@ -26,7 +26,12 @@ import type { StoreView } from '../../store/types.js';
 import type { StackAuthorizer } from './stack-authorizer.js';
 
 type ObjectRedactor<Value> = (value: Value, authorizer: StackAuthorizer) => Value;
-export type ResponseRedactor<Value> = (value: Value, authorizer: StackAuthorizer, view: StoreView, logs: LogMasker) => Value;
+export type ResponseRedactor<Value> = (
+  value: Value,
+  authorizer: StackAuthorizer,
+  view: StoreView,
+  logs: LogMasker,
+) => Value;
 
 const unchanged = <Value>(value: Value): Value => value;
 
@@ -196,7 +201,9 @@ export const RESPONSE_REDACTORS: {
   /** The cluster's event history and audit log. */
   timeline: (message, authorizer, _view, logs) => ({
     ...message,
-    entries: message.entries.map((entry) => (authorizer.has(entry.stack) ? entry : logs.maskEntry(hideEntryValues(entry)))),
+    entries: message.entries.map((entry) =>
+      authorizer.has(entry.stack) ? entry : logs.maskEntry(hideEntryValues(entry)),
+    ),
   }),
   getUsage: unchanged,
 };

@@ -17,7 +17,12 @@ import {
 import { isTimeZoneMount } from '../../../model/access/host-uses.js';
 import { checkNoRightMissing, type MissingRight } from '../../../model/access/missing-rights.js';
 import { coversShare, HOST_NETWORK_SHARE, listStackShares } from '../../../model/access/shares.js';
-import { describeForeignVolume, hasStackPrefix, listForeignAnonymousVolumes, listInheritedVolumes } from '../../../model/access/volume-owners.js';
+import {
+  describeForeignVolume,
+  hasStackPrefix,
+  listForeignAnonymousVolumes,
+  listInheritedVolumes,
+} from '../../../model/access/volume-owners.js';
 import { parseBuiltImageStack, findGrantedImageStack, isEscapedName } from '../../../model/image/built.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { findLastGoodServiceRevision } from '../../../model/revision/service-history.js';

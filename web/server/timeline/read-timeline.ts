@@ -35,7 +35,10 @@ export async function streamTimeline(
   onEntries: (entries: TimelineEntry[], position: string) => void,
 ): Promise<void> {
   const write = ({ entries, position }: TimelineResponse): boolean => {
-    onEntries(collapseTerminalEntries(entries).map((entry) => redactEntry(context, entry)), position);
+    onEntries(
+      collapseTerminalEntries(entries).map((entry) => redactEntry(context, entry)),
+      position,
+    );
     return true;
   };
   await context.cluster.timeline(query, context.call, { write, onDrain: (listener) => listener() });

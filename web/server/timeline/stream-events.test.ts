@@ -37,7 +37,13 @@ async function setUp(t: TestContext) {
   };
   const clock = { now: () => world.clock.now(), after };
   const open = (request: Partial<TimelineEventsRequest> = {}, role: Role = 'admin') => {
-    const context = { cluster: { timeline: stream }, clock, mirror: new ClusterMirror(), call: localCall(stop.signal), user: { role } };
+    const context = {
+      cluster: { timeline: stream },
+      clock,
+      mirror: new ClusterMirror(),
+      call: localCall(stop.signal),
+      user: { role },
+    };
     const news = new EventEmitter();
     const changes: TimelineEventsUpdate[] = [];
     const rows = new Map<string, TimelineEvent>();

@@ -14,10 +14,17 @@ test("migrations: stored failures lose a target's address and the raw error, and
       restore_failure: 'its node is down',
     };
     const history = [{ message: `volume data: ${repository} refuses access: me@host.example: denied. Check the keys` }];
-    const { volumes } = await migrateObjects([
-      { action: 'create', kind: 'backup_target', object: makeBackupTarget({ id: 'v', spec: { name: 'nas', address } }) },
-      { action: 'create', kind: 'volume', object: makeVolume({ id: 'data', name: 'data', backup_status, history }) },
-    ], RAW_ERRORS_LEVEL);
+    const { volumes } = await migrateObjects(
+      [
+        {
+          action: 'create',
+          kind: 'backup_target',
+          object: makeBackupTarget({ id: 'v', spec: { name: 'nas', address } }),
+        },
+        { action: 'create', kind: 'volume', object: makeVolume({ id: 'data', name: 'data', backup_status, history }) },
+      ],
+      RAW_ERRORS_LEVEL,
+    );
     assert.partialDeepStrictEqual(volumes.get('data'), {
       backup_status: {
         repository,

@@ -18,7 +18,8 @@ function cutRawError(text: string, { spec }: BackupTarget): string {
 function rewriteMessages(value: unknown, field: string, rewrite: (text: string) => string): unknown {
   if (typeof value === 'string') return MESSAGE_FIELD.test(field) ? rewrite(value) : value;
   if (Array.isArray(value)) return value.map((item) => rewriteMessages(item, field, rewrite));
-  if (typeof value !== 'object' || value === null || value instanceof Uint8Array || field.endsWith('spec')) return value;
+  if (typeof value !== 'object' || value === null || value instanceof Uint8Array || field.endsWith('spec'))
+    return value;
   return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, rewriteMessages(item, key, rewrite)]));
 }
 
