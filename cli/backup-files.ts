@@ -7,6 +7,7 @@ import { SystemClock } from '../lib/clock.js';
 import { toFileError } from '../lib/files.js';
 import { limits } from '../lib/limits.js';
 import { checkBackupSize } from '../proto/backup-file.js';
+import type { BackupRequestInput } from '../proto/gen/swarm/v1/BackupRequest.js';
 import type { BackupResponse } from '../proto/gen/swarm/v1/BackupResponse.js';
 import type { LocalNodeClient } from '../proto/gen/swarm/v1/LocalNode.js';
 import type { RestoreOptionsInput } from '../proto/gen/swarm/v1/RestoreOptions.js';
@@ -31,11 +32,11 @@ export async function readBackup(path: string): Promise<Buffer> {
 }
 
 /** Requests a backup from the daemon. Throws the daemon's error, or LIMIT_REACHED. */
-export async function fetchBackup(client: LocalNodeClient): Promise<Buffer> {
+export async function fetchBackup(client: LocalNodeClient, request: BackupRequestInput = {}): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let bytes = 0;
   try {
-    for await (const { data } of client.Backup({}) as AsyncIterable<BackupResponse>) {
+    for await (const { data } of client.Backup(request) as AsyncIterable<BackupResponse>) {
       chunks.push(data);
       checkBackupSize((bytes += data.length));
     }

@@ -30,9 +30,9 @@ test('--host: for a socket of the Docker API, the error says what it is, and nam
 test('init: names the socket of the Docker API only if no other program answers there', async () => {
   let status = 200;
   await fake.serveDocker((_, response) => response.writeHead(status).end('{}'));
-  assert.match((await fake.swarm(['init'])).err, /^The docker command works with this swarm too/);
+  assert.match((await fake.swarm(['init'])).err, /^The docker command works with this swarm too/m);
   status = 503; // as from an engine that is in no swarm
   const { code, err } = await fake.swarm(['init']);
   assert.equal(code, 0);
-  assert.match(err, /^Warning: another program answers at unix:.*\/docker\.sock, so swarmd cannot serve/);
+  assert.match(err, /^Warning: another program answers at unix:.*\/docker\.sock, so swarmd cannot serve/m);
 });

@@ -6,6 +6,8 @@ import type { AgentServices } from './agent-services.js';
 import { OtherSwarmDetector } from './cluster/dispatcher/other-swarm-detector.js';
 import { MembersLoop } from './cluster/members/members-loop.js';
 import { HostPathSurveyor } from './data/host-paths/surveyor.js';
+import { createWorkerCopy } from './cluster/recovery/backup.js';
+import { WorkerCopyLoop } from './cluster/recovery/worker-copy-loop.js';
 import { createCoreLoops } from './core-loops.js';
 import type { ManagerFoundation } from './foundation.js';
 import type { LoopOptions } from './loops/keyed-loop.js';
@@ -122,6 +124,12 @@ export function createLeaderLoops(options: ManagerOptions, dependencies: LeaderL
       logReader,
       samples: recentUse,
       localManager: { nodeId, backup },
+    }),
+    new WorkerCopyLoop({
+      ...asLeader,
+      callNode,
+      filesets: filesets.disk,
+      createCopy: () => createWorkerCopy(store, nodeId, clock),
     }),
     new BackupSetLoop({ ...asLeader, callNode, cache: images.cache, filesets, nodeId }),
     ...(followRunner ? [new FollowLoop({ ...asLeader, runner: followRunner, callNode, dial, nodeId })] : []),

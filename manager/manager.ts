@@ -37,6 +37,7 @@ import { waitUntilExpelled } from './cluster/members/expulsion.js';
 import { MIGRATIONS } from './cluster/migrations/list.js';
 import { checkMigrationsKnown } from './cluster/migrations/run.js';
 import { createManagerBackup } from './cluster/recovery/backup.js';
+import { SuccessionGuard } from './cluster/recovery/succession-guard.js';
 import { computeReconnectWindow } from './cluster/sessions/timing.js';
 import { createClusterApi } from './control/api.js';
 import { createControlHandlers } from './control/grpc.js';
@@ -94,6 +95,7 @@ export class Manager {
   readonly #foundation: ManagerFoundation;
   readonly #agents: AgentServices;
   readonly #leadership: LeaderLoopRunner;
+  readonly #successionGuard: SuccessionGuard;
   readonly #autolock: AutolockReconciler;
   readonly #noLeaderAlert: NoLeaderAlerter;
   /** Records when this manager last had a leader, so that a new leader can report how long the cluster had none. */
@@ -160,6 +162,12 @@ export class Manager {
     this.#nodes = nodes;
     this.#leaderContactTracker = leaderContact;
     this.#leadership = new LeaderLoopRunner(loops, term, onFatal);
+    this.#successionGuard = new SuccessionGuard({
+      ...{ store, dialer, clock, onFatal },
+      setLeading: (isLeading) => this.#leadership.set(isLeading),
+      onReplaced: async (addr) =>
+        options.onRemoved({ addr, backup: await createManagerBackup(store, identity.current.nodeId, clock) }),
+    });
     this.#autolock = new AutolockReconciler({ store, keys, reseal: () => storage.reseal(), log, onFatal });
     this.#noLeaderAlert = new NoLeaderAlerter({
       ...asLeader,
@@ -264,6 +272,7 @@ export class Manager {
     stopping.abort();
     await this.#transferLeadership();
     migrator.stop();
+    this.#successionGuard.stop();
     await this.#leadership.stop();
     this.#logs.close();
     await this.#nodes.images.stop();
@@ -291,7 +300,7 @@ export class Manager {
     this.#nodes.filesets.start();
     void this.usage.catchUp();
     this.#watchCluster();
-    migrator.start((leading) => this.#leadership.set(leading));
+    migrator.start((leading) => this.#successionGuard.set(leading));
     this.#stopOutageLog = logLeaderOutages({ group, barrier, log });
     waitUntilExpelled({ group, joinClient, clock, random, log, signal: stopping.signal }).then((expelled) => {
       if (expelled) onRemoved();

@@ -1,6 +1,7 @@
 /** The options with which a manager is started, and the raft status that it reports. */
 import type { Clock } from '../lib/clock.js';
 import type { Log } from '../lib/log.js';
+import type { BufferList } from '../lib/pieces.js';
 import type { Random } from '../lib/random.js';
 import type { ClusterTransport } from '../proto/rpc/transport.js';
 import type { CallNode } from './access/tunnels/node-calls.js';
@@ -25,9 +26,9 @@ export interface ManagerOptions {
   onFatal: (error: unknown) => void;
   /**
    * Called once when this manager is no longer a member of the raft group. The caller must close it and remove its raft
-   * folder.
+   * folder. With `succession`, it was the only manager, and a worker has taken its place.
    */
-  onRemoved: () => void;
+  onRemoved: (succession?: Succession) => void;
   /**
    * Called with the root certificates in this manager's store (PEM, the signing certificate first), at the start and
    * after each change. They may be stale while a log is replayed.
@@ -68,4 +69,11 @@ export interface ManagerRaftStatus {
   voter: boolean;
   /** The number of voting managers. */
   managers: number;
+}
+
+export interface Succession {
+  /** host:port of the new manager. */
+  addr: string;
+  /** A backup of the replaced manager, whose last changes the new one may lack. */
+  backup: BufferList;
 }

@@ -28,6 +28,7 @@ import { CloneGuard } from './member/clone-guard.js';
 import type { MemberDependencies } from './member/dependencies.js';
 import { ManagerHost, type ManagerBootstrap } from './member/manager-host.js';
 import { createRoleActions } from './member/role-actions.js';
+import { SuccessorSearch } from './member/successor-search.js';
 import { requestDemotion } from './membership/demotion.js';
 import { RoleReconciler } from './membership/role-reconciler.js';
 import { composeInOrder, composeStoppingTogether, type LifecyclePart } from './parts.js';
@@ -144,6 +145,12 @@ export class SwarmMember {
       clock,
       log,
     });
+    const successorSearch: SuccessorSearch = new SuccessorSearch({
+      ...dependencies,
+      identity,
+      isNeeded: () => nodeFile.state.role === 'worker' && !agentHost.hasSession,
+      onFound: (addr) => (nodeFile.state.managers.includes(addr) ? Promise.resolve() : this.addManagerAddress(addr)),
+    });
     const agentHost = new AgentHost({
       ...dependencies,
       identity,
@@ -154,6 +161,7 @@ export class SwarmMember {
       roles: roleReconciler,
       roots: rootReconciler,
       remote,
+      successorSearch,
     });
     const clockCheck = new ClockSkewChecker({
       identity,
@@ -174,6 +182,7 @@ export class SwarmMember {
       composeStoppingTogether([
         renewer,
         clockCheck,
+        successorSearch,
         diskMonitor,
         rootReconciler,
         { stop: () => manager.cancelJoin() },
@@ -219,6 +228,9 @@ export class SwarmMember {
   /** A notice for the node's administrator, or "". */
   get notice(): string {
     return this.#agentHost.notice;
+  }
+  get lossAdvice(): string {
+    return this.#agentHost.lossAdvice;
   }
   /** The resource usage of this node and its tasks at the last measurement. */
   get measured(): NodeUsageSample | undefined {

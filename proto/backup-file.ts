@@ -13,6 +13,7 @@ import { limits } from '../lib/limits.js';
 import { processInTurns, countPiecesBytes, type BufferList } from '../lib/pieces.js';
 import { openSealed, sealPieces } from '../lib/seal.js';
 import { migrateBackupHeader } from './migrations/backup-header.js';
+import { parseRecoveryKey, parseUnlockKey } from './unlock-key.js';
 
 const FORMAT = 1;
 const MAGIC = 'swarm-ts backup';
@@ -32,8 +33,15 @@ export interface BackupHeader {
   readonly index: number;
   /** Node id of the manager that created it. */
   readonly node: string;
-  /** Whether the objects are sealed with the cluster's unlock key. */
+  /** Whether the objects are sealed: with the cluster's recovery key in a worker copy, and else with its unlock key. */
   readonly sealed: boolean;
+  /** What a worker must know without the key (model/node/worker-copies.ts). Addresses are host:port. */
+  readonly workerCopy?: {
+    readonly managerAddr: string;
+    readonly workerAddrs: readonly string[];
+    /** `Cluster.recovered_at`. */
+    readonly recoveredAt: string;
+  };
   /** Number of objects of each kind. */
   readonly contents: {
     readonly nodes: number;
@@ -53,15 +61,15 @@ export interface ClusterBackupFile {
 }
 
 /**
- * Returns the bytes of a backup. `unlockKey` (32 bytes) seals (encrypts) the objects. Throws LIMIT_REACHED.
+ * Returns the bytes of a backup. `key` (32 bytes) seals (encrypts) the objects. Throws LIMIT_REACHED.
  */
 export async function encodeBackup(
   facts: Omit<BackupHeader, 'sealed'>,
   objects: BufferList,
-  unlockKey?: Uint8Array,
+  key?: Uint8Array,
 ): Promise<BufferList> {
-  const payload = unlockKey ? await sealPieces(unlockKey, getSealContext(facts), objects) : objects;
-  const body = [Buffer.from(`${JSON.stringify({ ...facts, sealed: unlockKey !== undefined })}\n`), ...payload];
+  const payload = key ? await sealPieces(key, getSealContext(facts), objects) : objects;
+  const body = [Buffer.from(`${JSON.stringify({ ...facts, sealed: key !== undefined })}\n`), ...payload];
   const hash = createHash('sha256');
   await processInTurns(body, (part) => hash.update(part));
   const file = [Buffer.from(`${MAGIC} ${FORMAT} sha256:${hash.digest('hex')}\n`), ...body];
@@ -90,16 +98,22 @@ export function decodeBackup(file: Uint8Array, path: string): ClusterBackupFile 
   return { header: parseBackupHeader(header, path), digest: actual, payload };
 }
 
-/** Returns the StoreSnapshot in a backup. Throws BACKUP_SEALED if it needs an unlock key, and BACKUP_KEY_WRONG. */
-export function readBackupObjects(
-  { header, payload }: ClusterBackupFile,
-  path: string,
-  unlockKey?: Uint8Array,
-): Uint8Array {
+/** Returns undefined for "". Throws UNLOCK_KEY_FORMAT, RECOVERY_KEY_FORMAT. */
+export function parseBackupKey({ workerCopy }: BackupHeader, text: string): Uint8Array | undefined {
+  if (text === '') return undefined;
+  return workerCopy ? parseRecoveryKey(text) : parseUnlockKey(text);
+}
+
+/**
+ * Returns the StoreSnapshot in a backup. Throws BACKUP_SEALED or RECOVERY_KEY_MISSING if it needs a key, and
+ * BACKUP_KEY_WRONG or RECOVERY_KEY_WRONG.
+ */
+export function readBackupObjects({ header, payload }: ClusterBackupFile, path: string, key?: Uint8Array): Uint8Array {
   if (!header.sealed) return payload;
-  if (!unlockKey) throw swarmError('BACKUP_SEALED', { path });
-  const objects = openSealed(unlockKey, getSealContext(header), payload);
-  if (!objects) throw swarmError('BACKUP_KEY_WRONG', { path });
+  const facts = { path, cluster: header.cluster };
+  if (!key) throw swarmError(header.workerCopy ? 'RECOVERY_KEY_MISSING' : 'BACKUP_SEALED', facts);
+  const objects = openSealed(key, getSealContext(header), payload);
+  if (!objects) throw swarmError(header.workerCopy ? 'RECOVERY_KEY_WRONG' : 'BACKUP_KEY_WRONG', facts);
   return objects;
 }
 

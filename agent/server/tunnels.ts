@@ -21,6 +21,7 @@ import { FreezeService } from '../freeze/service.js';
 import { findHolderFolder } from '../holder/folder.js';
 import { RemovalCleaner } from '../holder/removal.js';
 import { HolderService } from '../holder/service.js';
+import { createWorkerCopyHandlers } from '../holder/worker-copy.js';
 import { createListenerHandlers } from '../ready/calls.js';
 import { MemoryGate } from '../memory-gate.js';
 import type { FetchFileset } from '../project/fileset-cache.js';
@@ -135,8 +136,9 @@ export class NodeTunnels {
     });
     this.#staging = new StagingVolumeManager(volumeGuard, options);
     this.#sender = new VolumeSender(volumeGuard, options.clock);
+    const findFolder = async () => findHolderFolder((await options.host.engine.info()).rootDir, options.stateDir);
     const holder = new HolderService({
-      findFolder: async () => findHolderFolder((await options.host.engine.info()).rootDir, options.stateDir),
+      findFolder,
       listPrivateCopies: () => this.freezes.listBudgetedCopies(),
       shrinkPrivateCopies: () => this.freezes.shrinkToBudget(),
     });
@@ -188,6 +190,7 @@ export class NodeTunnels {
       ...this.#backups.calls,
       ...this.freezes.calls,
       ...holder.calls,
+      ...createWorkerCopyHandlers(findFolder),
       ...createPromotionHandlers(volumeGuard, clock, this.#backups.calls),
       ...options.calls,
     };

@@ -86,7 +86,10 @@ test('init and join with a running daemon', async () => {
   const socket = `${dirname(fake.host)}/docker.sock`;
   assert.deepEqual(init, {
     code: 0,
-    err: `The docker command works with this swarm too: DOCKER_HOST=${socket} docker node ls\n`,
+    err:
+      'If the only manager is lost, "swarm manager restore" on a worker brings the swarm back.\n' +
+      'It needs this recovery key. Store it outside the swarm, such as in a password manager:\n\n    SWMREC-1-key\n\n' +
+      `The docker command works with this swarm too: DOCKER_HOST=${socket} docker node ls\n`,
     out:
       'Swarm initialized: current node (n1) is now a manager.\n\nTo add a worker to this swarm, run the following command:\n\n' +
       '    swarm join --token SWMTKN-1-d-w 10.0.0.1:2377\n\n' +

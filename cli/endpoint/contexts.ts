@@ -84,6 +84,23 @@ export class ContextStore {
     }
   }
 
+  /** Returns the key that `swarm init` has saved for this swarm. Throws FILE_UNREADABLE. */
+  findRecoveryKey(clusterId: string): string | undefined {
+    const path = this.#folder && this.#getRecoveryKeyPath(clusterId);
+    return path !== undefined && existsSync(path) ? readText(path).trim() : undefined;
+  }
+
+  /** Returns the path of its file. Throws FILE_UNWRITABLE. */
+  async saveRecoveryKey(clusterId: string, key: string): Promise<string> {
+    const path = this.#getRecoveryKeyPath(clusterId);
+    await writeText(path, key);
+    return path;
+  }
+
+  /** The id comes from another host, and must not lead out of the folder. */
+  #getRecoveryKeyPath(clusterId: string): string {
+    return join(this.#requiredFolder, 'recovery-keys', clusterId.replaceAll(/\W/g, '_'));
+  }
   #getExistingPath(name: string): string {
     if (name === LOCAL_CONTEXT) throw swarmError('CONTEXT_BUILT_IN', { name });
     if (!this.listNames().includes(name)) throw swarmError('CONTEXT_NOT_FOUND', { name });

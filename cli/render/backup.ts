@@ -30,9 +30,10 @@ export function describeBackup({ header, digest }: ClusterBackupFile, headline: 
  * opens the backup.
  */
 export function formatSealLine({ header }: ClusterBackupFile, isUnlocked: boolean): string {
+  const key = header.workerCopy ? 'recovery key' : 'unlock key';
   const sealed = isUnlocked
-    ? 'yes. This unlock key opens it.'
-    : 'yes. To restore it, you need the unlock key that was valid when it was made.';
+    ? `yes. This ${key} opens it.`
+    : `yes. To restore it, you need the ${key} that was valid when it was made.`;
   return ` Sealed:   ${header.sealed ? sealed : 'no'}\n`;
 }
 

@@ -357,6 +357,7 @@ export class FakeSwarm {
           certificate: Buffer.from('a certificate'),
           root: Buffer.from(this.apiRoot),
         })),
+        IssueRecoveryKey: noted('IssueRecoveryKey', () => ({ recovery_key: 'SWMREC-1-key', cluster_id: 'c1' })),
         GetUnlockKey: noted('GetUnlockKey', () => ({ unlock_key: this.unlockKey })),
         ListNodes: noted('ListNodes', () => ({ nodes: [...this.nodes.values()] })),
         GetNode: noted('GetNode', ({ ref }: { ref: string }) => {

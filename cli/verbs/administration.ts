@@ -40,6 +40,11 @@ export const managerVerbs: readonly CommandVerb[] = [
     "Restore the managers' state, with this host as the only manager",
     () => import('../commands/swarm/restore.js'),
   ),
+  verb(
+    'recovery-key',
+    "Show the key with which a worker takes the only manager's place",
+    () => import('../commands/swarm/recovery-key.js'),
+  ),
 ];
 
 export const alertVerbs: readonly CommandVerb[] = [

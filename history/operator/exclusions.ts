@@ -16,6 +16,9 @@ export const EXCLUSIONS: Readonly<Record<string, readonly string[]>> = {
   ],
   'They need a service outside the swarm, and change no task or data': ['alert', 'dns'],
   'The simulator has no certificates, and does not encrypt what managers store': ['ca', 'unlock', 'unlock-key'],
+  'It changes no task or data. The simulator has its own test of the loss of the only manager': [
+    'manager recovery-key',
+  ],
   'They need SSH or systemd. The faults restart daemons': [...['node add', 'start-daemon', 'restart-daemon']],
   'They give a person the files of a task, so a loss would not be due to the swarm': [
     ...['attach', 'cp', 'exec', 'run', 'volume cp', 'volume extract'],

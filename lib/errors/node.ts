@@ -93,8 +93,28 @@ export const nodeErrors = {
     'FAILED_PRECONDITION',
   ),
   RECOVERY_ON_WORKER: defineError(
-    'This node is a worker and has no state of the swarm. Run "swarm init --force-new-cluster" on a remaining manager, or "swarm manager restore FILE" on a host that is not in a swarm.',
+    'This node is a worker and has no state of the swarm. Run "swarm init --force-new-cluster" on a remaining manager. If the only manager is lost, run "swarm manager restore" here.',
     'FAILED_PRECONDITION',
+  ),
+  MANAGER_ANSWERS: defineError(
+    'a manager still answers at {addr}, so nothing was changed: two managers would run each service twice. Use that manager. If it is beyond repair, turn its host off, and run this command again',
+    'FAILED_PRECONDITION',
+  ),
+  WORKER_COPY_MISSING: defineError(
+    'this host has no current backup of the managers: {why}. Run this command on a worker of a swarm with one manager, or name a FILE{files}',
+    'FAILED_PRECONDITION',
+  ),
+  RECOVERY_KEY_MISSING: defineError(
+    '{path} needs the recovery key. "swarm init" has printed it, or has saved it as ~/.config/swarm/recovery-keys/{cluster} on the machine where it ran. Run this command there with "-H ssh://WORKER", or enter the key here. Without it, restore a file of "swarm manager backup"',
+    'INVALID_ARGUMENT',
+  ),
+  RECOVERY_KEY_FORMAT: defineError(
+    'invalid recovery key: expected SWMREC-1-<43 characters>, as "swarm init" or "swarm manager recovery-key" has shown or saved it',
+    'INVALID_ARGUMENT',
+  ),
+  RECOVERY_KEY_WRONG: defineError(
+    'this recovery key does not open {path}. Give the latest key of the swarm {cluster}, or the one before if this worker was away when it was rotated',
+    'PERMISSION_DENIED',
   ),
   BACKUP_FOREIGN: defineError('{path} is not a backup of a swarm: {detail}', 'INVALID_ARGUMENT'),
   BACKUP_FORMAT: defineError(

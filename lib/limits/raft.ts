@@ -104,4 +104,8 @@ export const raftLimits = {
   backup_bytes_max: 512 * 1024 * 1024,
   /** A chunk of such a backup in one message. Well below the size limit of a message. */
   backup_chunk_bytes: 1024 * 1024,
+  /** The workers that get a copy of the only manager's backup. Their addresses must fit into its header. */
+  worker_copies_max: 50,
+  /** What all these copies may take of the manager's network on average. A large state is copied less often. */
+  worker_copy_bytes_per_second: 256 * 1024,
 } as const;

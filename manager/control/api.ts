@@ -223,6 +223,7 @@ function createHandlers(options: ClusterApiOptions): Handlers {
     updateCluster: (request) => settings.update(request),
     renewSystemImages: () => requestRenewals(store),
     getUnlockKey: () => settings.getUnlockKey(),
+    issueRecoveryKey: (request) => settings.issueRecoveryKey(request),
     issueApiCertificate: (request, { author }) => issueApiCertificate(options, request, author),
 
     listNodes: (request) => ({ nodes: nodes.list(request).map((node) => withFolderWriters(store.view, node)) }),

@@ -2,18 +2,22 @@ import type { Clock } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { Random } from '../../lib/random.js';
+import { SEAL_KEY_BYTES } from '../../lib/seal.js';
 import { validateAlertDelay } from '../../model/health/times.js';
 import { validateLogRetention } from '../../model/logs/retention.js';
 import { getClusterEncryptionMode } from '../../model/network/encryption.js';
 import { validateDownAfter } from '../../model/node/down-after.js';
+import { hasRecoveryKey } from '../../model/node/worker-copies.js';
 import { CLUSTER_ON_LOSS_CHOICES } from '../../model/volume/policy.js';
+import type { IssueRecoveryKeyRequest } from '../../proto/gen/swarm/v1/IssueRecoveryKeyRequest.js';
+import type { IssueRecoveryKeyResponse } from '../../proto/gen/swarm/v1/IssueRecoveryKeyResponse.js';
 import type { NewRoot } from '../../proto/gen/swarm/v1/NewRoot.js';
 import type { RootRotation } from '../../proto/gen/swarm/v1/RootRotation.js';
 import type { UpdateClusterRequest } from '../../proto/gen/swarm/v1/UpdateClusterRequest.js';
 import { makeCluster } from '../../proto/objects.js';
 import type { LiveIdentity } from '../../proto/rpc/identity.js';
 import type { Cluster, ClusterSpec } from '../../proto/types.js';
-import { formatUnlockKey } from '../../proto/unlock-key.js';
+import { formatRecoveryKey, formatUnlockKey } from '../../proto/unlock-key.js';
 import { getCurrentRootSigner, getActiveSigner } from '../access/ca/cluster.js';
 import { beginRotation } from '../access/ca/rotation.js';
 import { rotateJoinToken } from '../access/ca/tokens.js';
@@ -33,7 +37,7 @@ const HEARTBEAT_MIN_NANOS = 100e6;
 /**
  * Serves the users' requests to read and update the cluster object, which has the swarm's settings. Never returns the
  * private keys of CAs or ACME accounts (such as `eab_key`, for External Account Binding), and returns the unlock key
- * only on request.
+ * and the recovery key only on request.
  */
 export class SettingsApi {
   readonly #store: Store;
@@ -56,13 +60,25 @@ export class SettingsApi {
     const root_ca = { ...cluster.root_ca, key: empty, rotation: rotation && { ...rotation, key: empty } };
     const api_ca = cluster.api_ca && { ...cluster.api_ca, key: empty };
     const acme = cluster.spec.acme && { ...cluster.spec.acme, eab_key: '' };
-    return { ...cluster, spec: { ...cluster.spec, acme }, root_ca, unlock_key: empty, backup_key: empty, api_ca };
+    const keys = { unlock_key: empty, backup_key: empty, recovery_key: empty };
+    return { ...cluster, spec: { ...cluster.spec, acme }, root_ca, ...keys, api_ca };
   }
 
   /** The key is "" while autolock is off. */
   getUnlockKey(): { unlock_key: string } {
     const { unlock_key: key } = requireCluster(this.#store.view);
     return { unlock_key: key.length > 0 ? formatUnlockKey(key) : '' };
+  }
+
+  async issueRecoveryKey({ rotate }: IssueRecoveryKeyRequest): Promise<IssueRecoveryKeyResponse> {
+    const recovery_key = Buffer.from(this.#random.bytes(SEAL_KEY_BYTES));
+    await this.#store.update((view) => {
+      const cluster = requireCluster(view);
+      if (hasRecoveryKey(cluster) && !rotate) return [];
+      return [{ action: 'update', kind: 'cluster', object: { ...cluster, recovery_key } }];
+    });
+    const cluster = requireCluster(this.#store.view);
+    return { recovery_key: formatRecoveryKey(cluster.recovery_key), cluster_id: cluster.id };
   }
 
   /**

@@ -21,6 +21,7 @@ export const CLUSTER_CALL_ROLES = {
   updateCluster: 'admin',
   renewSystemImages: 'admin',
   getUnlockKey: 'admin',
+  issueRecoveryKey: 'admin',
   issueApiCertificate: 'admin',
 
   listNodes: 'view',

@@ -33,6 +33,7 @@ export const FEATURES: readonly Feature[] = [
       'AnonymousOwner.unused_since',
     ],
   },
+  { name: 'a recovery key', level: 25, indicators: ['Cluster.recovery_key'] },
   { name: 'copies of a volume by default', level: 25, indicators: ['Service.separate_volumes'] },
   { name: 'pinned backup sets', level: 25, indicators: ['StackBackup.pins'] },
   { name: 'alerts about a first backup set', level: 25, indicators: ['StackBackup.unsaved_since'] },

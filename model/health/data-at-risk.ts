@@ -3,6 +3,7 @@ import { formatRfc3339, type Millis } from '../../lib/clock.js';
 import { compareNaturally } from '../../lib/human.js';
 import type { DataAtRisk } from '../../proto/gen/swarm/v1/DataAtRisk.js';
 import type { ServiceSpec, Volume } from '../../proto/types.js';
+import { findOnlyManager, hasCurrentWorkerCopy } from '../node/worker-copies.js';
 import { listLocalVolumes } from '../service/local-volumes.js';
 import { findLatestBackupAge, type BackupAge } from '../volume/backup-age.js';
 import { findBackupPlace, isBackupReachable, isBuiltIn, type BackupPlace } from '../volume/built-in.js';
@@ -52,9 +53,8 @@ function listDisposableVolumes(specs: readonly ServiceSpec[]): Set<string> {
 
 /** Returns the id of the node whose loss would leave nobody who can open the default backups. */
 function findOnlyNodeWithKeys(view: HealthView): string | undefined {
-  const managers = [...view.nodes.values()].filter(({ manager_status }) => manager_status);
   const isSaved = [...view.backupTargets.values()].some(({ managers_status }) => managers_status.last_good_at !== '');
-  return managers.length === 1 && !isSaved ? managers[0]?.id : undefined;
+  return isSaved || hasCurrentWorkerCopy(view) ? undefined : findOnlyManager(view)?.id;
 }
 
 const formatKnownTime = (time: Millis): string => (Number.isFinite(time) ? formatRfc3339(time) : '');

@@ -19,7 +19,12 @@ import { isBeingMoved, isBeingRestored, isPromoting } from '../volume/activity.j
 import { isWalReceiver } from '../volume/archive.js';
 import { findLatestBackupAge } from '../volume/backup-age.js';
 import { resolveOnLossPolicy } from '../volume/binding.js';
-import { tryRecoveryOptions, type LostNodesAdvice, type RecoveryOption } from '../volume/doubts.js';
+import {
+  listUnsearchedNodes,
+  tryRecoveryOptions,
+  type LostNodesAdvice,
+  type RecoveryOption,
+} from '../volume/doubts.js';
 import { listAwaitedHolders, listFallbacks } from '../volume/fallbacks.js';
 import { formatRecordName } from '../volume/host-folder.js';
 import { adviseOnNodeRestore, listNodeVolumes, planLostData, type LostDataPlan } from '../volume/lost-data.js';
@@ -320,6 +325,7 @@ function describeRecoveryOptions(volume: Volume, options: readonly RecoveryOptio
   const needsNoBackup = options[0]?.data === 'all' || findMembership(volume, view.services) !== undefined;
   const lacksBackup =
     !needsNoBackup &&
+    listUnsearchedNodes(view).length === 0 &&
     listAwaitedHolders(volume, view).length === 0 &&
     !listFallbacks(volume, view).some(({ kind }) => kind === 'backup');
   return (

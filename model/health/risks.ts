@@ -9,6 +9,8 @@ import type { DataAtRisk } from '../../proto/gen/swarm/v1/DataAtRisk.js';
 import type { BackupSkip, ServiceSpec, Volume } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
 import { describeNameConflicts } from '../network/ambiguous-names.js';
+import { getNodeName } from '../node/name.js';
+import { findOnlyManager, hasRecoveryKey, listWorkersWithCopy } from '../node/worker-copies.js';
 import { describeMissingBackups, listStackData } from '../stack/backup-coverage.js';
 import { ADD_STACK_BACKUP_ADVICE } from '../stack/backup.js';
 import { isInProject } from '../stack/folder-coverage.js';
@@ -27,12 +29,25 @@ export function listRisks(
   return [
     ...describePlainTraffic(view.cluster(), [...view.nodes.values()]),
     ...describeUnprotectedData(view, specs, dataAtRisk),
+    ...describeUnprotectedManager(view),
     ...describeUnknownBackups(view),
     ...describeNameConflicts(specs, {
       getNetworkName: (id) => view.networks.get(id)?.spec.name ?? id,
       readConfig: ({ config_id }) => view.configs.get(config_id)?.spec.data.toString() ?? '',
     }),
   ];
+}
+
+/** The workers' backups cannot be opened without the managers' state. A swarm without services has little to lose. */
+function describeUnprotectedManager(view: HealthView): string[] {
+  const hasWorker = Iterator.from(view.nodes.values()).some(({ manager_status }) => !manager_status);
+  if (!hasWorker || !findOnlyManager(view) || Iterator.from(view.services.values()).next().done) return [];
+  if (!hasRecoveryKey(view.cluster()))
+    return ['no worker can take the place of the only manager. Get a key for that with "swarm manager recovery-key"'];
+  return listWorkersWithCopy(view).flatMap((node) => {
+    const failure = view.cluster()?.worker_copy_failures[node.id];
+    return failure ? `${getNodeName(node)} lacks a current backup of the only manager: ${failure}` : [];
+  });
 }
 
 function describeUnknownBackups(view: HealthView): string[] {
@@ -91,10 +106,6 @@ function describeUnprotectedData(
     ),
     ...describeCount(unstarted, 'no backup yet. To make one now, use "swarm stack backup" or "swarm volume backup"'),
     ...describeCount(besideData, `a backup only on the same host. Add a node, or ${ADD_TARGET_ADVICE}`),
-    ...describeCount(
-      listVolumes(({ needs_manager_backup }) => needs_manager_backup),
-      `a backup whose keys are only on the same host, the only manager. Run three managers, or ${ADD_TARGET_ADVICE}`,
-    ),
     ...describeMissingBackups(locations.filter(({ source }) => !listed.has(source))),
   ];
 }

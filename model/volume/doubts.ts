@@ -138,6 +138,10 @@ export const tryRecoveryOptions = (volume: Volume, view: DoubtView, context: Rec
 export const listRecoveryOptions = (volume: Volume, view: DoubtView, context: RecoveryContext = {}): string[] =>
   tryRecoveryOptions(volume, view, context).map(({ text }) => text);
 
+/** Returns the nodes on which recovered managers have yet to look for backups. One that is down cannot be asked. */
+export const listUnsearchedNodes = (view: Pick<DoubtView, 'nodes' | 'cluster'>): string[] =>
+  (view.cluster()?.unsearched_nodes ?? []).filter((id) => (view.nodes.get(id)?.status.state ?? 'down') !== 'down');
+
 const hasBackup = (volume: Volume, view: DoubtView): boolean =>
   listFallbacks(volume, view).some(({ kind }) => kind === 'backup');
 
@@ -374,6 +378,7 @@ class VolumeAdviceFormatter {
     const { node_id, has_data, missing, awaited_nodes } = volume;
     const getNodeState = (id: string) => this.#view.nodes.get(id)?.status.state;
     const isUsable = awaited_nodes.length > 0 && has_data && missing === 'present' && getNodeState(node_id) === 'ready';
+    const unsearched = listUnsearchedNodes(this.#view).map((id) => this.formatNode(id));
     const standby = findStandbyFallback(volume);
     const downStandbys = standby && getNodeState(standby.nodeId) === 'down' ? [standby] : [];
     const membership = findMembership(volume, this.#view.services);
@@ -390,8 +395,14 @@ class VolumeAdviceFormatter {
         createStep(`bring back ${this.formatNode(id)}, which has the backup of ${formatRecordName(volume)}`, 'some'),
       ),
       ...fallbacks.map((candidate) => this.#tryFallback(candidate)),
-      ...(membership ? this.#listMemberOptions(membership) : [this.#tryEmptyStart()]),
+      ...(unsearched.length > 0
+        ? [createStep(`wait for the search for backups on ${formatShortList(unsearched)}`, 'some')]
+        : this.#listLastResorts(membership)),
     ]);
+  }
+
+  #listLastResorts(membership: DataStoreMembership | undefined): RecoveryOption[] {
+    return membership ? this.#listMemberOptions(membership) : [this.#tryEmptyStart()];
   }
 
   /**

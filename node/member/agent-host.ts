@@ -38,6 +38,7 @@ import type { NodeFile } from '../state/node-file.js';
 import type { CloneGuard } from './clone-guard.js';
 import type { MemberDependencies } from './dependencies.js';
 import type { ManagerHost } from './manager-host.js';
+import type { SuccessorSearch } from './successor-search.js';
 
 interface AgentHostOptions extends MemberDependencies {
   identity: LiveIdentity;
@@ -57,6 +58,7 @@ interface AgentHostOptions extends MemberDependencies {
   roots: RootReconciler;
   /** Reads the cluster's state through another node's manager. */
   remote: RemoteReader;
+  successorSearch: SuccessorSearch;
 }
 
 export class AgentHost implements LifecyclePart, AgentOwner {
@@ -126,7 +128,13 @@ export class AgentHost implements LifecyclePart, AgentOwner {
     const hint = isCutOff
       ? '. Check that the managers run. If their addresses have changed, run "swarm join-token worker" on one of them, and run the printed command here'
       : '';
-    return `this node is not connected to a manager: ${disconnectReason}${hint}`;
+    return `this node is not connected to a manager: ${disconnectReason}${hint}${this.lossAdvice && `. ${this.lossAdvice}`}`;
+  }
+  /** A sentence while this worker cannot reach its swarm's only manager, and otherwise "". */
+  get lossAdvice(): string {
+    const { role, managers } = this.#options.file.state;
+    if (role !== 'worker' || managers.length !== 1 || !this.agent.isCutOff) return '';
+    return `If the only manager, ${managers[0]}, is lost for good, run "swarm manager restore" here`;
   }
 
   /**
@@ -156,6 +164,7 @@ export class AgentHost implements LifecyclePart, AgentOwner {
     roots.handleAnnouncedRoots(update.roots, update.rootsWithin);
   }
   onSessionEnded(): void {
+    if (this.hasSession) this.#options.successorSearch.handleSessionEnd();
     this.hasSession = false;
     this.#options.remote.setSession(undefined);
   }

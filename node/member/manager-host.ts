@@ -7,13 +7,14 @@
  */
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
 import { isDiskFull } from '../../lib/disk.js';
 import { hasCode, getErrorMessage } from '../../lib/errors.js';
 import { isOutOfFiles } from '../../lib/system-errors.js';
 import { getLayersFolder, createLevelDisk } from '../../manager/cluster/members/disk.js';
 import { Manager } from '../../manager/manager.js';
 import { RaftJoinClient } from '../../manager/cluster/members/join-client.js';
-import type { ManagerStart } from '../../manager/options.js';
+import type { ManagerStart, Succession } from '../../manager/options.js';
 import type { StoreChange } from '../../manager/store/types.js';
 import type { LiveIdentity } from '../../proto/rpc/identity.js';
 import { createTlsDialer, createTlsTransport } from '../../proto/rpc/transport.js';
@@ -23,8 +24,9 @@ import type { DiskSpaceMonitor } from '../disk-space.js';
 import type { IdentityStore } from '../identity/store.js';
 import { KeyFile } from '../keys/key-file.js';
 import type { LifecyclePart } from '../parts.js';
+import { writeFileDurably } from '../state/copies.js';
 import { toLogDamagedError } from '../state/damage.js';
-import { getFilesetsFolder, getRaftFolder, removeRaftLog, wipeRaft } from '../state/directory.js';
+import { formatSetAsideFolder, getFilesetsFolder, getRaftFolder, removeRaftLog, wipeRaft } from '../state/directory.js';
 import type { NodeFile } from '../state/node-file.js';
 import type { MemberDependencies } from './dependencies.js';
 
@@ -57,6 +59,8 @@ export class ManagerHost implements LifecyclePart {
   #manager: Manager | undefined;
   /** The local log has lost entries that a leader, and therefore a majority, has. */
   #isLogStale = false;
+  /** Set from when a worker has taken this manager's place, until the manager is closed. */
+  #succession: Succession | undefined;
 
   constructor(options: ManagerHostOptions) {
     this.#options = options;
@@ -100,10 +104,12 @@ export class ManagerHost implements LifecyclePart {
     return this.#open({ kind: 'resume', via: () => this.#listOtherManagers() });
   }
   async close(): Promise<void> {
-    if (!this.#manager) return;
-    this.#options.onManager(undefined);
-    await this.#manager.close();
-    this.#manager = undefined;
+    if (this.#manager) {
+      this.#options.onManager(undefined);
+      await this.#manager.close();
+      this.#manager = undefined;
+    }
+    if (this.#succession) await this.#followSuccessor(this.#succession);
   }
   /**
    * Removes the files of a closed manager, including its encryption keys. The caller must first make sure that the
@@ -152,7 +158,10 @@ export class ManagerHost implements LifecyclePart {
       random,
       log,
       onFatal: (error) => this.#handleFatalError(error),
-      onRemoved,
+      onRemoved: (succession) => {
+        this.#succession = succession;
+        onRemoved();
+      },
       onRoots,
       start,
       registry: {
@@ -186,6 +195,16 @@ export class ManagerHost implements LifecyclePart {
     rm(getLayersFolder(getRaftFolder(stateDir)), { recursive: true, force: true }).catch((error: unknown) =>
       log.warn({ reason: getErrorMessage(error) }, 'cannot remove the cache of layers'),
     );
+  }
+
+  /** Only after the manager is closed, since its sessions name this node as the swarm's manager. */
+  async #followSuccessor({ addr, backup }: Succession): Promise<void> {
+    const { stateDir, file, clock, log } = this.#options;
+    const path = join(formatSetAsideFolder(stateDir, clock), 'managers.backup');
+    await writeFileDurably(path, Buffer.concat(backup));
+    await file.update({ managers: [addr] });
+    this.#succession = undefined;
+    log.warn({ successor: addr, backup: path }, 'a worker has taken the place of this manager, which becomes a worker');
   }
 
   async #removeStaleLog(): Promise<void> {

@@ -8,7 +8,7 @@ import { initSwarm } from './init.js';
 import { joinSwarm } from './join.js';
 import { leaveSwarm } from './leave.js';
 import type { HostMembership } from './membership.js';
-import { forceNewSwarm, restoreSwarm } from './recover.js';
+import { forceNewSwarm, readCurrentWorkerCopy, restoreSwarm } from './recover.js';
 import { unlockSwarm } from './unlock.js';
 
 export type MembershipCommands = Pick<HostApi, 'init' | 'join' | 'leave' | 'unlock'> & RecoveryApi;
@@ -23,6 +23,7 @@ export function createMembershipCommands(membership: HostMembership): Membership
     leave: (request) => membership.change('leave', () => leaveSwarm(membership, request)),
     unlock: (request) => membership.change('unlock', () => unlockSwarm(membership, request)),
     restore: (options, file) => membership.change('restore', () => restoreSwarm(membership, options, file)),
-    backup: async () => membership.requireManager().backup(),
+    backup: async ({ worker_copy }) =>
+      worker_copy ? [await readCurrentWorkerCopy(membership)] : membership.requireManager().backup(),
   };
 }

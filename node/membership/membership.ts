@@ -74,11 +74,11 @@ export class HostMembership implements LifecyclePart {
   }
   createNoManagerError(): SwarmError {
     if (!this.#member) return this.#blockingError ?? swarmError('NO_MANAGER', {});
-    const { error, state } = this.#member;
+    const { error, state, lossAdvice } = this.#member;
     if (error instanceof SwarmError && error.code === 'NODE_REMOVED') return error;
-    return state.role === 'manager' && error
-      ? swarmError('MANAGER_DOWN', { why: getErrorMessage(error) })
-      : swarmError('NOT_A_MANAGER', {});
+    if (state.role === 'manager' && error) return swarmError('MANAGER_DOWN', { why: getErrorMessage(error) });
+    const refusal = swarmError('NOT_A_MANAGER', {});
+    return lossAdvice === '' ? refusal : new SwarmError(refusal.code, `${refusal.message} ${lossAdvice}.`);
   }
   assertNotBlocked(): void {
     if (this.#blockingError) throw this.#blockingError;

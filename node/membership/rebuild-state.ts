@@ -16,9 +16,13 @@ import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
 import { issueForSelf } from '../../manager/access/ca/sign.js';
 import type { ManagerKeys } from '../../manager/cluster/members/keys.js';
-import { openBackup } from '../../manager/cluster/recovery/backup.js';
+import type { OpenedBackup } from '../../manager/cluster/recovery/backup.js';
 import { forceNewCluster, bootstrapFromBackup } from '../../manager/cluster/recovery/offline.js';
-import { formatManagerName, listOtherManagers } from '../../manager/cluster/recovery/sole-manager.js';
+import {
+  formatManagerName,
+  listOtherManagers,
+  type SurvivingManager,
+} from '../../manager/cluster/recovery/sole-manager.js';
 import type { StoreView } from '../../manager/store/types.js';
 import type { InitRequest } from '../../proto/gen/swarm/v1/InitRequest.js';
 import type { RestoreOptions } from '../../proto/gen/swarm/v1/RestoreOptions.js';
@@ -26,13 +30,19 @@ import type { RestoreResponseInput } from '../../proto/gen/swarm/v1/RestoreRespo
 import { formatAddr, parseAddr } from '../../proto/rpc/address.js';
 import type { Identity } from '../../proto/rpc/identity.js';
 import type { Cluster } from '../../proto/types.js';
-import { parseUnlockKey } from '../../proto/unlock-key.js';
 import { checkDataPathAddr } from '../address/data-path.js';
 import { resolveAdvertiseAddress, resolveListenAddress, type InterfaceAddress } from '../address/interfaces.js';
 import { findInterfaceName } from '../address/moved-host.js';
 import { saveIdentity } from '../identity/files.js';
 import { KeyFile } from '../keys/key-file.js';
-import { prepareStateDirectory, getRaftFolder, saveNodeState, type NodeState } from '../state/directory.js';
+import {
+  dropKeys,
+  prepareStateDirectory,
+  getRaftFolder,
+  removeRaftLog,
+  saveNodeState,
+  type NodeState,
+} from '../state/directory.js';
 import { createNodeState } from './new-state.js';
 
 export interface RecoveryDependencies {
@@ -57,7 +67,7 @@ export function buildSoleManagerState(
   checkDataPathAddr(data_path_addr, interfaces);
   const listen = listen_addr === '' ? parseAddr(state.listenAddr) : resolveListenAddress(listen_addr, interfaces);
   const advertiseAddr =
-    listen_addr === '' && advertise_addr === ''
+    listen_addr === '' && advertise_addr === '' && state.advertiseAddr !== ''
       ? state.advertiseAddr
       : formatAddr(resolveAdvertiseAddress(advertise_addr, listen, interfaces));
   return {
@@ -100,48 +110,72 @@ export async function rebuildAsSoleManager(
 }
 
 /**
- * `swarm manager restore`. Validates the file (BACKUP_FOREIGN, BACKUP_FORMAT, BACKUP_DAMAGED, BACKUP_SEALED if it needs
- * an unlock key), the unlock key and the addresses before it changes anything. `setDamagedStateAside` moves this node's
- * damaged state out of the way, and returns the folder where it is now.
+ * `swarm manager restore` on a host without a usable membership. Validates the addresses before it changes anything.
+ * `setDamagedStateAside` moves this node's damaged state out of the way, and returns the folder where it is now.
  */
 export async function restoreCluster(
-  { stateDir, engine, clock, random, log }: RecoveryDependencies,
+  dependencies: RecoveryDependencies,
   options: RestoreOptions,
-  file: Uint8Array,
+  backup: OpenedBackup,
   interfaces: readonly InterfaceAddress[],
   setDamagedStateAside: () => Promise<string>,
 ): Promise<RestoreResponseInput> {
+  const { stateDir, engine, random, log } = dependencies;
   const listen = resolveListenAddress(options.listen_addr, interfaces);
   checkDataPathAddr(options.data_path_addr, interfaces);
-  const advertiseAddr = formatAddr(resolveAdvertiseAddress(options.advertise_addr, listen, interfaces));
-  const unlockOptions = options.unlock_key === '' ? {} : { unlockKey: parseUnlockKey(options.unlock_key) };
-  const { store, cluster, unlockKey } = await openBackup(file, { path: options.file, clock, ...unlockOptions });
-
-  const formerId = await findFormerNodeId(engine, store.view, log);
-  const nodeId = formerId ?? generateId(random);
-  const otherManagers = listOtherManagers(store.view, nodeId);
-  /** The addresses of all managers in the backup: the id "" excludes none. */
-  const formerManagerAddrs = listOtherManagers(store.view, '').flatMap(
-    ({ manager_status: status }) => status?.addr || [],
-  );
+  const addr = formatAddr(resolveAdvertiseAddress(options.advertise_addr, listen, interfaces));
+  const formerId = await findFormerNodeId(engine, backup.store.view, log);
+  const survivor = { nodeId: formerId ?? generateId(random), addr, availability: options.availability };
 
   const set_aside = await setDamagedStateAside();
   await prepareStateDirectory(stateDir);
+  const { identity, keys, response } = await createManagerFiles(dependencies, backup, survivor);
+  await saveIdentity(stateDir, identity, keys.cipher);
+  await saveNodeState(stateDir, createNodeState('manager', options, listen, addr, [addr]));
+  return { ...response, same_node: formerId !== undefined, set_aside };
+}
+
+/**
+ * `swarm manager restore` on a worker, which keeps its agent's state. The certificate is written last: with its old
+ * one, the node starts as a worker again, and removes the rest.
+ */
+export async function restoreOnWorker(
+  dependencies: RecoveryDependencies,
+  backup: OpenedBackup,
+  nodeId: string,
+  state: NodeState,
+): Promise<RestoreResponseInput> {
+  const { stateDir, log } = dependencies;
+  await dropKeys(stateDir, log);
+  await removeRaftLog(stateDir);
+  const survivor = { nodeId, addr: state.advertiseAddr };
+  const { identity, keys, response } = await createManagerFiles(dependencies, backup, survivor);
+  await saveNodeState(stateDir, state);
+  await saveIdentity(stateDir, identity, keys.cipher);
+  return { ...response, same_node: true };
+}
+
+/** Writes the keys and the raft log of the only manager. The caller stores its identity. */
+async function createManagerFiles(
+  { stateDir, clock, random }: RecoveryDependencies,
+  { header, store, cluster, unlockKey }: OpenedBackup,
+  node: Pick<SurvivingManager, 'nodeId' | 'addr' | 'availability'>,
+): Promise<{ identity: Identity; keys: KeyFile; response: RestoreResponseInput }> {
+  const { nodeId, addr } = node;
+  const lostManagerId = header.workerCopy && header.node !== nodeId ? header.node : '';
+  const response = {
+    node_id: nodeId,
+    advertise_addr: addr,
+    former_managers: listOtherManagers(store.view, nodeId).map(formatManagerName),
+    // The id "" excludes none.
+    known_addrs: listOtherManagers(store.view, '').flatMap(({ manager_status: status }) => status?.addr || []),
+    lost_manager_id: lostManagerId,
+  };
   const identity = await issueForSelf({ cluster, nodeId, now: clock.now(), random });
   const keys = await KeyFile.open(stateDir, unlockKey);
-  await saveIdentity(stateDir, identity, keys.cipher);
-  const { certificatePem } = identity;
-  const survivor = { nodeId, addr: advertiseAddr, certificatePem, availability: options.availability };
+  const survivor = { ...node, certificatePem: identity.certificatePem, lostManagerId };
   await bootstrapFromBackup({ dir: getRaftFolder(stateDir), keys, clock, random }, survivor, store);
-  await saveNodeState(stateDir, createNodeState('manager', options, listen, advertiseAddr, [advertiseAddr]));
-  return {
-    node_id: nodeId,
-    advertise_addr: advertiseAddr,
-    same_node: formerId !== undefined,
-    former_managers: otherManagers.map(formatManagerName),
-    known_addrs: formerManagerAddrs,
-    set_aside,
-  };
+  return { identity, keys, response };
 }
 
 /**

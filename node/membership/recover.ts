@@ -6,22 +6,36 @@
  */
 import { existsSync } from 'node:fs';
 import { must } from '../../lib/assert.js';
+import type { Clock } from '../../lib/clock.js';
 import { hasCode, getErrorMessage, swarmError } from '../../lib/errors.js';
+import { openBackup, type OpenedBackup } from '../../manager/cluster/recovery/backup.js';
+import { restoreFilesets } from '../../manager/cluster/recovery/copied-filesets.js';
+import { FilesetStore } from '../../manager/data/filesets/fileset-store.js';
 import { fetchVolumeRecords } from '../../model/warnings/volume-context.js';
 import { listRecoveryWarnings } from '../../model/warnings/recovery.js';
+import type { BackupHeader } from '../../proto/backup-file.js';
 import type { InitRequest } from '../../proto/gen/swarm/v1/InitRequest.js';
 import type { InitResponseInput } from '../../proto/gen/swarm/v1/InitResponse.js';
 import type { RestoreOptions } from '../../proto/gen/swarm/v1/RestoreOptions.js';
 import type { RestoreResponseInput } from '../../proto/gen/swarm/v1/RestoreResponse.js';
-import { parseUnlockKey } from '../../proto/unlock-key.js';
+import { probeHost } from '../../proto/rpc/host-probe.js';
 import { listOtherManagers } from '../address/known-managers.js';
 import { KeyFile } from '../keys/key-file.js';
+import type { SwarmMember } from '../member.js';
+import type { MemberDependencies } from '../member/dependencies.js';
 import { toLogDamagedError, toRestoreError } from '../state/damage.js';
-import { hasLostNodeFile, getRaftFolder, saveNodeState, setStateAside } from '../state/directory.js';
+import { hasLostNodeFile, getFilesetsFolder, getRaftFolder, saveNodeState, setStateAside } from '../state/directory.js';
+import { findWorkerCopyFolder, listWorkerCopyFiles, readWorkerCopy } from '../state/worker-copy.js';
 import { listFormerSwarmWarnings } from './former-swarm.js';
 import { INIT_WAIT_MS } from './init.js';
 import type { HostMembership } from './membership.js';
-import { buildSoleManagerState, rebuildAsSoleManager, recreateNodeState, restoreCluster } from './rebuild-state.js';
+import {
+  buildSoleManagerState,
+  rebuildAsSoleManager,
+  recreateNodeState,
+  restoreCluster,
+  restoreOnWorker,
+} from './rebuild-state.js';
 
 /**
  * `swarm init --force-new-cluster`: makes this manager the only manager of the cluster. The member is started again
@@ -56,8 +70,9 @@ export async function forceNewSwarm(membership: HostMembership, request: InitReq
 }
 
 /**
- * `swarm manager restore`: recreates the cluster from a backup file. If this host's own state is damaged, that state is
- * first moved aside. Throws ALREADY_IN_SWARM, and the errors of restoreCluster.
+ * `swarm manager restore`: recreates the cluster from a backup file. A worker of that cluster stays the same node, with
+ * its containers. If this host's own state is damaged, that state is first moved aside. Throws ALREADY_IN_SWARM,
+ * MANAGER_ANSWERS, and the errors of openBackup and restoreCluster.
  */
 export async function restoreSwarm(
   membership: HostMembership,
@@ -65,8 +80,12 @@ export async function restoreSwarm(
   file: Buffer,
 ): Promise<RestoreResponseInput> {
   const { member, blocked, dependencies } = membership;
+  const worker = member?.state.role === 'worker' && !member.isCopy ? member : undefined;
   const isDamaged = hasCode(member?.error ?? blocked, member ? 'LOG_DAMAGED' : 'NODE_DAMAGED');
-  if (!isDamaged) membership.assertInactive();
+  if (!isDamaged && !worker) membership.assertInactive();
+  const backup = await openBackup(file, { path: options.file, key: options.unlock_key, clock: dependencies.clock });
+  if (worker && !backup.store.view.nodes.get(worker.identity.current.nodeId)) throw swarmError('ALREADY_IN_SWARM', {});
+  await assertNoManagerAnswers(backup.header, worker?.state.managers ?? [], dependencies.clock);
   let setAsideFolder = '';
   const setDamagedStateAside = async (): Promise<string> => {
     if (!isDamaged) return '';
@@ -77,15 +96,72 @@ export async function restoreSwarm(
     return setAsideFolder;
   };
   try {
-    const restored = await restoreCluster(dependencies, options, file, dependencies.interfaces(), setDamagedStateAside);
-    await membership.resumeOrExit(options.unlock_key === '' ? undefined : parseUnlockKey(options.unlock_key));
+    if (backup.header.workerCopy) await restoreCopiedFilesets(dependencies, backup);
+    const restored = worker
+      ? await replaceWorker(membership, worker, options, backup)
+      : await restoreCluster(dependencies, options, backup, dependencies.interfaces(), setDamagedStateAside);
+    if (!worker) await membership.resumeOrExit(backup.unlockKey);
     await assertManagerRunning(membership);
     const { nodeId } = must(membership.member, 'the member that was resumed').identity.current;
     const leftoverWarnings = await listFormerSwarmWarnings(dependencies, nodeId);
-    return { ...restored, warnings: [...(await listVolumeWarnings(membership)), ...leftoverWarnings] };
+    const volumeWarnings = backup.header.workerCopy ? [] : await listVolumeWarnings(membership);
+    return { ...restored, warnings: [...volumeWarnings, ...leftoverWarnings] };
   } catch (error) {
     throw toRestoreError(error, setAsideFolder);
   }
+}
+
+/** The member is started again afterwards, as a worker if the restore has failed. */
+async function replaceWorker(
+  membership: HostMembership,
+  worker: SwarmMember,
+  options: RestoreOptions,
+  backup: OpenedBackup,
+): Promise<RestoreResponseInput> {
+  const { dependencies } = membership;
+  const state = buildSoleManagerState({ ...worker.state, role: 'manager' }, options, dependencies.interfaces());
+  await worker.stop();
+  membership.clearMember();
+  return restoreOnWorker(dependencies, backup, worker.identity.current.nodeId, state).finally(() =>
+    membership.resumeOrExit(backup.unlockKey),
+  );
+}
+
+/** An open port counts, since a slow manager is not a lost one. Throws MANAGER_ANSWERS. */
+async function assertNoManagerAnswers(
+  { workerCopy }: BackupHeader,
+  knownManagers: readonly string[],
+  clock: Clock,
+): Promise<void> {
+  const addrs = [...knownManagers, ...(workerCopy ? [workerCopy.managerAddr, ...workerCopy.workerAddrs] : [])];
+  const results = await Promise.all(addrs.map((addr) => probeHost(addr, clock)));
+  const addr = addrs[results.indexOf('open')];
+  if (addr !== undefined) throw swarmError('MANAGER_ANSWERS', { addr });
+}
+
+async function restoreCopiedFilesets(
+  dependencies: MemberDependencies,
+  { store, cluster }: OpenedBackup,
+): Promise<void> {
+  const filesets = new FilesetStore(getFilesetsFolder(dependencies.stateDir), dependencies.clock);
+  const folder = await findWorkerCopyFolder(dependencies, cluster.id);
+  await restoreFilesets(store.view, cluster.recovery_key, folder, filesets);
+}
+
+/** Returns the backup for `swarm manager restore` without a file. Throws WORKER_COPY_MISSING. */
+export async function readCurrentWorkerCopy({ member, dependencies }: HostMembership): Promise<Buffer> {
+  const refuse = async (why: string): Promise<never> => {
+    const files = await listWorkerCopyFiles(dependencies);
+    throw swarmError('WORKER_COPY_MISSING', {
+      why,
+      files: files.map((file) => `. An earlier one is ${file}`).join(''),
+    });
+  };
+  if (member?.state.role !== 'worker') return refuse('it is not a worker');
+  if (member.state.managers.length > 1)
+    return refuse('its swarm has several managers, of which any can continue by "swarm init --force-new-cluster"');
+  const file = await readWorkerCopy(dependencies, member.identity.current.clusterId);
+  return file ?? refuse('its manager has sent none, as in a swarm without a recovery key');
 }
 
 /**

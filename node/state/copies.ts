@@ -105,7 +105,7 @@ async function fixPermissions(path: string, text: string, mode: number, log: Log
 }
 
 /** Replaces the file atomically and durably: after a power failure, it has either the new content or the old. */
-async function writeFileDurably(path: string, content: string, mode = 0o600): Promise<void> {
+export async function writeFileDurably(path: string, content: string | Uint8Array, mode = 0o600): Promise<void> {
   await mkdir(dirname(path), { recursive: true, mode: 0o700 });
   const temporary = `${path}.new`;
   const file = await open(temporary, 'w', mode);

@@ -179,6 +179,9 @@ export async function prepareStateDirectory(stateDir: string): Promise<void> {
   await removeMembershipEntries(stateDir);
 }
 
+export const formatSetAsideFolder = (stateDir: string, clock: Clock): string =>
+  join(stateDir, `${SET_ASIDE_PREFIX}${formatRfc3339(clock.now()).replaceAll(':', '-')}`);
+
 /**
  * Moves all files of a membership into a new folder, and returns that folder, or "" if there was nothing. After a crash
  * midway, the remaining files count as damaged, and the next attempt moves them too.
@@ -186,7 +189,7 @@ export async function prepareStateDirectory(stateDir: string): Promise<void> {
 export async function setStateAside(stateDir: string, clock: Clock): Promise<string> {
   const entries = MEMBERSHIP_ENTRIES.filter((entry) => existsSync(join(stateDir, entry)));
   if (entries.length === 0 || existsSync(join(stateDir, UNFINISHED_MARKER))) return '';
-  const folder = join(stateDir, `${SET_ASIDE_PREFIX}${formatRfc3339(clock.now()).replaceAll(':', '-')}`);
+  const folder = formatSetAsideFolder(stateDir, clock);
   await mkdir(folder, { mode: 0o700 });
   for (const entry of entries) await rename(join(stateDir, entry), join(folder, entry));
   await syncFolder(folder);

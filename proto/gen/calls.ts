@@ -4,6 +4,7 @@ export interface ControlCalls {
   UpdateCluster: { request: import("./swarm/v1/UpdateClusterRequest.js").UpdateClusterRequest; answer: import("./swarm/v1/Cluster.js").Cluster; answerName: "Cluster"; isStream: false };
   RenewSystemImages: { request: import("./swarm/v1/RenewSystemImagesRequest.js").RenewSystemImagesRequest; answer: import("./swarm/v1/RenewSystemImagesResponse.js").RenewSystemImagesResponse; answerName: "RenewSystemImagesResponse"; isStream: false };
   GetUnlockKey: { request: import("./swarm/v1/GetUnlockKeyRequest.js").GetUnlockKeyRequest; answer: import("./swarm/v1/GetUnlockKeyResponse.js").GetUnlockKeyResponse; answerName: "GetUnlockKeyResponse"; isStream: false };
+  IssueRecoveryKey: { request: import("./swarm/v1/IssueRecoveryKeyRequest.js").IssueRecoveryKeyRequest; answer: import("./swarm/v1/IssueRecoveryKeyResponse.js").IssueRecoveryKeyResponse; answerName: "IssueRecoveryKeyResponse"; isStream: false };
   IssueApiCertificate: { request: import("./swarm/v1/IssueApiCertificateRequest.js").IssueApiCertificateRequest; answer: import("./swarm/v1/IssueApiCertificateResponse.js").IssueApiCertificateResponse; answerName: "IssueApiCertificateResponse"; isStream: false };
   ListNodes: { request: import("./swarm/v1/ListRequest.js").ListRequest; answer: import("./swarm/v1/ListNodesResponse.js").ListNodesResponse; answerName: "ListNodesResponse"; isStream: false };
   GetNode: { request: import("./swarm/v1/GetRequest.js").GetRequest; answer: import("./swarm/v1/Node.js").Node; answerName: "Node"; isStream: false };

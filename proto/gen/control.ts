@@ -215,6 +215,8 @@ import type { IpamConfigInput as _swarm_v1_IpamConfigInput, IpamConfig as _swarm
 import type { IpamOptionsInput as _swarm_v1_IpamOptionsInput, IpamOptions as _swarm_v1_IpamOptions } from './swarm/v1/IpamOptions.js';
 import type { IssueApiCertificateRequestInput as _swarm_v1_IssueApiCertificateRequestInput, IssueApiCertificateRequest as _swarm_v1_IssueApiCertificateRequest } from './swarm/v1/IssueApiCertificateRequest.js';
 import type { IssueApiCertificateResponseInput as _swarm_v1_IssueApiCertificateResponseInput, IssueApiCertificateResponse as _swarm_v1_IssueApiCertificateResponse } from './swarm/v1/IssueApiCertificateResponse.js';
+import type { IssueRecoveryKeyRequestInput as _swarm_v1_IssueRecoveryKeyRequestInput, IssueRecoveryKeyRequest as _swarm_v1_IssueRecoveryKeyRequest } from './swarm/v1/IssueRecoveryKeyRequest.js';
+import type { IssueRecoveryKeyResponseInput as _swarm_v1_IssueRecoveryKeyResponseInput, IssueRecoveryKeyResponse as _swarm_v1_IssueRecoveryKeyResponse } from './swarm/v1/IssueRecoveryKeyResponse.js';
 import type { IssuedCertificateInput as _swarm_v1_IssuedCertificateInput, IssuedCertificate as _swarm_v1_IssuedCertificate } from './swarm/v1/IssuedCertificate.js';
 import type { IssuerInput as _swarm_v1_IssuerInput, Issuer as _swarm_v1_Issuer } from './swarm/v1/Issuer.js';
 import type { JobStatusInput as _swarm_v1_JobStatusInput, JobStatus as _swarm_v1_JobStatus } from './swarm/v1/JobStatus.js';
@@ -791,6 +793,8 @@ export interface ProtoGrpcType {
       IpamOptions: MessageTypeDefinition<_swarm_v1_IpamOptionsInput, _swarm_v1_IpamOptions>
       IssueApiCertificateRequest: MessageTypeDefinition<_swarm_v1_IssueApiCertificateRequestInput, _swarm_v1_IssueApiCertificateRequest>
       IssueApiCertificateResponse: MessageTypeDefinition<_swarm_v1_IssueApiCertificateResponseInput, _swarm_v1_IssueApiCertificateResponse>
+      IssueRecoveryKeyRequest: MessageTypeDefinition<_swarm_v1_IssueRecoveryKeyRequestInput, _swarm_v1_IssueRecoveryKeyRequest>
+      IssueRecoveryKeyResponse: MessageTypeDefinition<_swarm_v1_IssueRecoveryKeyResponseInput, _swarm_v1_IssueRecoveryKeyResponse>
       IssuedCertificate: MessageTypeDefinition<_swarm_v1_IssuedCertificateInput, _swarm_v1_IssuedCertificate>
       Issuer: MessageTypeDefinition<_swarm_v1_IssuerInput, _swarm_v1_Issuer>
       JobStatus: MessageTypeDefinition<_swarm_v1_JobStatusInput, _swarm_v1_JobStatus>

@@ -17,7 +17,7 @@ import { endWithError, toCallStatus } from './handlers.js';
  */
 export interface RecoveryApi {
   /** Returns the bytes of the backup file, as a list of buffers. */
-  backup(): Promise<BufferList>;
+  backup(request: BackupRequest): Promise<BufferList>;
   restore(options: RestoreOptions, file: Buffer): Promise<RestoreResponseInput>;
 }
 
@@ -25,7 +25,7 @@ export interface RecoveryApi {
 export function createRecoveryHandlers(daemon: RecoveryApi): Pick<LocalNodeHandlers, 'Backup' | 'Restore'> {
   return {
     Backup: (call) => {
-      daemon.backup().then(
+      daemon.backup(call.request).then(
         (file) => streamBackup(call, file, 0),
         (error: unknown) => endWithError(call, error),
       );

@@ -56,6 +56,7 @@ const METHOD_POLICIES: Record<string, Record<string, MethodPolicy>> = {
     UpdateCluster: updates(USERS),
     RenewSystemImages: acts(USERS),
     GetUnlockKey: reads(USERS),
+    IssueRecoveryKey: acts(USERS),
     IssueApiCertificate: acts(USERS),
     ListNodes: reads(READERS),
     StreamNodes: reads(READERS),

@@ -122,27 +122,40 @@ export class Cluster {
    * and all hosts are given its address. No time may pass meanwhile.
    */
   async restore(survivor: Host, kept: MemoryStore): Promise<void> {
-    const { clock, dice: random } = this.#around;
-    const { id: nodeId, addr } = survivor;
     const hasManaged = ({ raftFolder, recordedRole, identity }: Host): boolean =>
       raftFolder !== undefined || recordedRole === 'manager' || identity.current.role === 'manager';
     const stopped = this.hosts.filter((host) => host === survivor || hasManaged(host));
-    this.#restores++;
-    this.#generation++;
     for (const host of stopped) {
       host.kill();
       host.become(host.id, host === survivor ? 'manager' : 'worker');
     }
+    await this.#bootstrap(survivor, kept);
+    for (const host of this.hosts) host.managers = [survivor.addr];
+    for (const host of stopped) host.start();
+  }
+
+  /** Like `restore`, for a worker that continues from its copy. The lost manager learns nothing of it. */
+  async replaceManager(survivor: Host, copy: MemoryStore, lostManagerId: string): Promise<void> {
+    survivor.kill();
+    survivor.become(survivor.id, 'manager');
+    await this.#bootstrap(survivor, copy, lostManagerId);
+    for (const host of this.hosts) if (host.id !== lostManagerId) host.managers = [survivor.addr];
+    survivor.start();
+  }
+
+  async #bootstrap(survivor: Host, kept: MemoryStore, lostManagerId = ''): Promise<void> {
+    const { clock, dice: random } = this.#around;
+    const { id: nodeId, addr } = survivor;
+    this.#restores++;
+    this.#generation++;
     const folder = new RaftFolder();
     await bootstrapFromBackupInStorage(
       { storage: folder.log, clock, random },
-      { nodeId, addr, certificatePem: '' },
+      { nodeId, addr, certificatePem: '', lostManagerId },
       kept,
     );
     survivor.raftFolder = folder;
     this.#latest = { view: kept.view, index: kept.view.index };
-    for (const host of this.hosts) host.managers = [addr];
-    for (const host of stopped) host.start();
   }
 
   #certify({ id, ip }: Machine): NodeRole {

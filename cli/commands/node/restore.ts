@@ -40,7 +40,7 @@ Examples:
     .action(app.action<Options>((refs, options) => restoreNodes(app, refs, options)));
 };
 
-async function restoreNodes(app: App, refs: readonly string[], options: Options): Promise<ExitCode> {
+export async function restoreNodes(app: App, refs: readonly string[], options: Options): Promise<ExitCode> {
   const request = { refs: [...refs], replace: false };
   const plan = await app.cluster.restoreNodes({ ...request, dry_run: true });
   if (!options.quiet || options.dryRun) app.io.out(renderPlan(plan));

@@ -34,6 +34,7 @@ import {
   type DaemonFlags,
   type AddressPoolFlags,
 } from './options.js';
+import { handOverRecoveryKey } from './recovery-key.js';
 import { formatUnlockInstructions } from './unlock-key.js';
 import { createWarning } from '../../../model/warnings/warning.js';
 import { formatWarning, printWarning } from '../../render/warning.js';
@@ -100,6 +101,7 @@ export const addCommand: AddCommand = (command, app) => {
       const addressWarnings = isAddressExplicit ? [] : await listNatWarnings(manager);
       for (const warning of [...response.warnings, ...addressWarnings])
         printWarning(app.io, createWarning('init_report', warning));
+      if (!force) await handOverRecoveryKey(app, { isRemote: ssh !== undefined });
       if (ssh)
         app.io.err(`To prepare and add a host by SSH: swarm -H ${shellQuote(app.host)} node add ssh://USER@HOST\n`);
       app.io.err(`${ssh ? formatContextAdvice(app) : await buildDockerAdvice(socket, node_id)}\n`);

@@ -1,16 +1,16 @@
 /**
- * `swarm manager restore`: rebuilds a swarm from a file of `swarm manager backup`, with this host as its only manager.
- * A "sealed" file is encrypted with the unlock key of its swarm. The file's metadata (`header`) can be read without
- * that key.
+ * `swarm manager restore`: rebuilds a swarm from a file of `swarm manager backup`, or from the copy that a worker
+ * keeps, with this host as its only manager. The `header` of a sealed backup can be read without its key.
  */
 import { resolve } from 'node:path';
 import { hasCode, swarmError } from '../../../lib/errors.js';
+import { capitalize } from '../../../lib/human.js';
 import { isValidStackName } from '../../../model/stack/name.js';
-import { decodeBackup, readBackupObjects, type ClusterBackupFile } from '../../../proto/backup-file.js';
+import { decodeBackup } from '../../../proto/backup-file.js';
 import type { RestoreResponse } from '../../../proto/gen/swarm/v1/RestoreResponse.js';
-import { parseUnlockKey } from '../../../proto/unlock-key.js';
-import { readBackup, sendBackup } from '../../backup-files.js';
-import { createAliasOption } from '../../flags/scripting.js';
+import { fetchBackup, readBackup, sendBackup } from '../../backup-files.js';
+import { exitCodes, type ExitCode } from '../../exit-codes.js';
+import { createAliasOption, createYesOption } from '../../flags/scripting.js';
 import { describeBackup, describeFormerManagersOfBackup, formatSealLine } from '../../render/backup.js';
 import type { AddCommand } from '../shared.js';
 import {
@@ -18,12 +18,12 @@ import {
   addDaemonOptions,
   addDataPathPortOption,
   toAddressFields,
-  addYesOption,
   parseDataPathPort,
   startDaemonIfNeeded,
   type AddressFlags,
   type DaemonFlags,
 } from './options.js';
+import { obtainBackupKey } from './recovery-key.js';
 import { mentionStackCommand } from './stack-hint.js';
 import { createWarning } from '../../../model/warnings/warning.js';
 import { printWarning } from '../../render/warning.js';
@@ -37,19 +37,26 @@ interface Options extends DaemonFlags, AddressFlags {
 /** What a user gets who names a stack. The managers are not asked for it, since it may be lost, and they with it. */
 const STACK_MISTAKE_ERRORS = ['FILE_UNREADABLE', 'BACKUP_FOREIGN', 'ALREADY_IN_SWARM'] as const;
 
+/** Stands for the file in messages. */
+const WORKER_COPY = "this worker's backup of the manager";
+
 export const addCommand: AddCommand = (command, app) => {
   command
-    .argument('<file>', 'a file from "swarm manager backup"')
-    .option('--verify', 'Only check the file, and show what is in it')
+    .argument('[file]', 'a file from "swarm manager backup" (default: the backup that this worker keeps)')
+    .option('--verify', 'Only check the backup, and show what is in it')
     .addOption(createAliasOption('--dry-run', 'verify'))
-    .option('--check-key', 'With --verify: ask for the unlock key of a sealed file, and check that it opens the file');
-  addDataPathPortOption(addAddressOptions(command));
-  addYesOption(addDaemonOptions(command)).addHelpText(
-    'after',
-    '\nThis host must not be in a swarm, unless the files of its manager are damaged. First stop swarmd on all managers of the old swarm.\n' +
-      'A sealed file needs its unlock key: type the key when asked, or pass it on standard input.\n' +
-      '\nExamples:\n  swarm manager restore --verify /backups/swarm-monday\n  swarm manager restore --advertise-addr 10.0.0.1 /backups/swarm-monday',
-  );
+    .option('--check-key', 'With --verify: ask for the key of a sealed backup, and check that it opens the backup');
+  addDaemonOptions(addDataPathPortOption(addAddressOptions(command)))
+    .addOption(
+      createYesOption('Do not ask before preparing the host, or replacing data that a task may still write to'),
+    )
+    .addHelpText(
+      'after',
+      '\nIf the only manager is lost, run this without a file on a worker. That worker becomes the manager, and restores the data of the lost host.\n' +
+        'With a file, this host must be a worker of that swarm, a manager whose files are damaged, or in no swarm. First stop swarmd on all old managers.\n' +
+        'A sealed backup needs its key, unless "swarm init" has saved that on this machine: type the key when asked, or pass it on standard input.\n' +
+        '\nExamples:\n  swarm -H ssh://root@10.0.0.2 manager restore\n  swarm manager restore --verify /backups/swarm-monday\n  swarm manager restore --advertise-addr 10.0.0.1 /backups/swarm-monday',
+    );
   command.action(
     app.action<Options>(([file = ''], options) =>
       restore(file, options).catch((error: unknown) => {
@@ -60,44 +67,44 @@ export const addCommand: AddCommand = (command, app) => {
     ),
   );
 
-  async function restore(file: string, options: Options): Promise<void> {
+  async function restore(path: string, options: Options): Promise<ExitCode> {
     const { io } = app;
     if (options.checkKey && !options.verify) throw swarmError('FLAG_ALONE', { flag: '--check-key', other: '--verify' });
-    const bytes = await readBackup(resolve(io.cwd, file));
+    const file = path || WORKER_COPY;
+    const bytes = await (path ? readBackup(resolve(io.cwd, path)) : fetchBackup(app.local, { worker_copy: true }));
     const backup = decodeBackup(bytes, file); // validates the file before a daemon starts
     if (options.verify) {
       const checksKey = backup.header.sealed && options.checkKey === true;
-      if (checksKey) await promptForUnlockKey(backup, file);
-      io.out(describeBackup(backup, `${file} is a complete backup`, formatSealLine(backup, checksKey)));
-      return;
+      if (checksKey) await obtainBackupKey(app, backup, file);
+      io.out(
+        describeBackup(backup, `${path || capitalize(file)} is a complete backup`, formatSealLine(backup, checksKey)),
+      );
+      return exitCodes.done;
     }
     const request = {
       file,
-      unlock_key: backup.header.sealed ? await promptForUnlockKey(backup, file) : '',
+      unlock_key: backup.header.sealed ? await obtainBackupKey(app, backup, file) : '',
       ...toAddressFields(options),
       data_path_port: parseDataPathPort(options.dataPathPort),
     };
-    await startDaemonIfNeeded(app, 'manager restore', options);
+    if (path) await startDaemonIfNeeded(app, 'manager restore', options);
     const response = await sendBackup(app.local, request, bytes);
-    io.out(`${describeBackup(backup, `Swarm restored from ${file}`)}\n${formatNextSteps(response)}`);
+    const isKnownToNodes = backup.header.workerCopy !== undefined && response.same_node;
+    const nextSteps = isKnownToNodes ? formatSuccession(response) : formatNextSteps(response);
+    io.out(`${describeBackup(backup, `Swarm restored from ${file}`)}\n${nextSteps}`);
     for (const warning of response.warnings) printWarning(io, createWarning('manager_restore_report', warning));
     if (response.set_aside)
       io.err(
         `The damaged state that was on this host is in ${response.set_aside}, with its keys: delete the folder when you no longer need it.\n`,
       );
-  }
-
-  /**
-   * Asks for the unlock key and checks it. Throws BACKUP_SEALED if the user gives none, UNLOCK_KEY_FORMAT, or
-   * BACKUP_KEY_WRONG.
-   */
-  async function promptForUnlockKey(backup: ClusterBackupFile, file: string): Promise<string> {
-    const answer = await app.io.readSecret('The backup is sealed. Please enter the unlock key of its swarm: ');
-    const key = answer.trim();
-    readBackupObjects(backup, file, key === '' ? undefined : parseUnlockKey(key));
-    return key;
+    if (response.lost_manager_id === '') return exitCodes.done;
+    return (await import('./lost-manager.js')).restoreLostManagerData(app, response.lost_manager_id);
   }
 };
+
+const formatSuccession = ({ advertise_addr, former_managers }: RestoreResponse): string =>
+  `This node is the swarm's only manager now, at ${advertise_addr}. The other workers connect to it by themselves.\n` +
+  former_managers.map((name) => `If ${name} returns, it becomes a worker.\n`).join('');
 
 /**
  * Tells the user how the other nodes rejoin. `known_addrs` are the managers' addresses at the time of the backup, which

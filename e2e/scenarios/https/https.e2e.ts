@@ -119,9 +119,6 @@ test('https: one line serves a website at every node', async (t) => {
 
     const isBackedUp = async () => (await cluster.volumes()).some(({ backup_status }) => backup_status.last_good_at);
     await until('the first backup comes by itself', isBackedUp, { everyMs: 3000 });
-    // The scheduler may choose the only manager, which also has the keys of the backup.
-    const isOnManager = (await cluster.containers('h1', 'hats_db')).length > 0;
-    const cost = isOnManager ? /its host is the only manager\): hats_db/ : /backup on another host\): hats_db/;
-    assert.match((await cluster.trySwarm('status')).stdout, cost);
+    assert.match((await cluster.trySwarm('status')).stdout, /backup on another host\): hats_db/);
   });
 });

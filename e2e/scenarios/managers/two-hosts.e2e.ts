@@ -1,5 +1,5 @@
 // Tier: rest
-/** Follows "Exactly two hosts" of the install guide. h1 is the manager, h2 the worker, and h3 replaces h1. */
+/** Two hosts with a backup target and a file of the managers. h1 is the manager, h2 the worker, and h3 replaces h1. */
 import assert from 'node:assert/strict';
 import { dirname } from 'node:path';
 import test from 'node:test';
@@ -11,7 +11,6 @@ import { chapters } from '../chapters.js';
 import { Cluster } from '../cluster.js';
 import { clusterWith } from '../data/postgres-stack.js';
 import { folder, OTHER_DISK } from '../folder.js';
-import { printedIn } from '../printed.js';
 import { Vault } from '../sets/vault.js';
 
 const STACK = {
@@ -43,10 +42,9 @@ test('two hosts: the site outlives the manager, and after its replacement the wo
     await type('h1', 'swarm stack deploy --resolve-image never shop; swarm node update --availability active h2');
     await sign('h1', 1);
     assert.match(await type('h1', 'swarm status || true'), /would cost a volume:\n.*: shop_data\n/);
-    const [move = '', backUp = ''] = printedIn('install.md', '### Exactly two hosts').split('\n');
-    await type('h1', move);
+    await type('h1', 'swarm volume move shop_data h2');
     await sign('h2', 2); // a restore would replace a task that is newer than the backup
-    await type('h1', backUp);
+    await type('h1', 'swarm manager backup swarm-backup');
   });
 
   await chapter(
@@ -56,7 +54,10 @@ test('two hosts: the site outlives the manager, and after its replacement the wo
       await lab.powerOff('h1');
       await sign('h2', 3);
       await lab.startSwarmd('h3');
-      const said = await type('h3', printedIn('install.md', 'and run on a new host:'));
+      const said = await type(
+        'h3',
+        'swarm manager restore swarm-backup; swarm node rm --force h1; swarm join-token worker',
+      );
       await type('h2', must(/swarm join --token .*/.exec(said)?.[0], 'the command to join'));
       const lacksOnlyBackup = /^No problems, but 1 risk\. 2 nodes.*1 volume has no backup/s;
       await until('the swarm is whole', async () => lacksOnlyBackup.test(await readStatus()), { everyMs: 2000 });

@@ -116,7 +116,7 @@ function applyRecoveryTransaction(store: MemoryStore, survivor: SurvivingManager
     fitTransaction([
       ...planNewEpoch(view, clock.now()).map((change) => ({
         ...change,
-        object: withUnsurveyedNodes(change.object, view),
+        object: withUnsurveyedNodes(change.object, view, survivor),
       })),
       ...planSoleManager(view, survivor),
       ...planVolumeRecheck(view, clock.now()),

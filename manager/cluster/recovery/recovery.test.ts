@@ -9,6 +9,7 @@ import { SeededRandom, SystemRandom } from '../../../lib/random.js';
 import { makeNode, makeService, makeTask } from '../../../proto/objects.js';
 import { backupFile } from '../../../proto/testing/backup-file.js';
 import type { Cluster, Node } from '../../../proto/types.js';
+import { formatUnlockKey } from '../../../proto/unlock-key.js';
 import { encodeMembership } from '../../../raft/membership.js';
 import type { RaftLogEntry } from '../../../raft/messages.js';
 import { RaftNode } from '../../../raft/node.js';
@@ -106,6 +107,7 @@ function assertRecovered(view: StoreView, before: StoreView): void {
     version: cluster?.version,
     recovered_at: '2026-01-01T00:00:00.000Z',
     unsurveyed_nodes: ['m1', 'm2', 'm3', 'w1'],
+    unsearched_nodes: ['m1', 'm2', 'm3', 'w1'],
   });
 }
 
@@ -206,7 +208,7 @@ test('recovery: with autolock, a backup opens only with the unlock key', async (
   const key = Buffer.alloc(32, 5);
   const file = Buffer.concat(await createManagerBackup(await clusterOf({ unlock_key: key }), 'm1', clock));
   await assert.rejects(openBackup(file, { path: 'FILE', clock }), { code: 'BACKUP_SEALED' });
-  const { unlockKey, cluster } = await openBackup(file, { path: 'FILE', clock, unlockKey: key });
+  const { unlockKey, cluster } = await openBackup(file, { path: 'FILE', clock, key: formatUnlockKey(key) });
   assert.deepEqual(unlockKey, key);
   assert.ok(!file.includes(cluster.root_ca.key));
 });

@@ -12,6 +12,8 @@ export interface SurvivingManager {
   certificatePem: string;
   /** Only used if the node is not in the store yet. An existing node keeps its availability. */
   availability?: Availability;
+  /** The only manager, if its worker copy is restored. That copy knows where the data was when that node was lost. */
+  lostManagerId?: string;
 }
 
 /** Whether the node is a manager, or is becoming or ceasing to be one. */

@@ -4,6 +4,7 @@
  * the nodes are asked again which copies of volumes they have on their disks (a "survey").
  */
 import type { Millis } from '../../../lib/clock.js';
+import { WORKER_COPIES_LEVEL } from '../../../model/features/levels.js';
 import { isAtLeast, isDesiredToRun } from '../../../model/task/state.js';
 import { getVolumeActivity } from '../../../model/volume/activity.js';
 import { stackAllows } from '../../../model/volume/arbiter.js';
@@ -12,6 +13,7 @@ import { parseMarkEpoch } from '../../../model/volume/marks.js';
 import type { Cluster, StackBackup, Task, Volume } from '../../../proto/types.js';
 import { withPreemption, buildVolumeUpdate } from '../../rules/volumes/operation.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
+import type { SurvivingManager } from './sole-manager.js';
 
 /** Names the recovery as the activity that interrupts (preempts) running operations on volumes and stacks. */
 const RECOVERY_ACTIVITY = 'recovery of the managers';
@@ -54,11 +56,16 @@ function planBackupCancellation(record: StackBackup): StoreChange[] {
   ];
 }
 
-/** Returns the cluster with all nodes listed as unsurveyed: each may have volumes that the store has no record of. */
-export const withUnsurveyedNodes = (cluster: Cluster, view: StoreView): Cluster => ({
-  ...cluster,
-  unsurveyed_nodes: [...view.nodes.values()].map(({ id }) => id),
-});
+/** Returns the cluster with the nodes that must be asked: each may have volumes and backups that have no record. */
+export function withUnsurveyedNodes(
+  cluster: Cluster,
+  view: StoreView,
+  { nodeId, lostManagerId = '' }: Pick<SurvivingManager, 'nodeId' | 'lostManagerId'>,
+): Cluster {
+  const ids = [...view.nodes.values()].map(({ id }) => id).filter((id) => id !== lostManagerId);
+  const unsearched_nodes = cluster.feature_level >= WORKER_COPIES_LEVEL ? [...new Set([...ids, nodeId])] : [];
+  return { ...cluster, unsurveyed_nodes: ids, unsearched_nodes, lost_manager_id: lostManagerId };
+}
 
 /**
  * Sets the standby of a PostgreSQL volume to the phase `in_doubt`, because it may have been removed or promoted since

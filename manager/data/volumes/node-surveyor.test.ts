@@ -44,7 +44,7 @@ async function setUp(volume: VolumeInput = {}, mark = volume.mark ?? 'a') {
     removeNode: (id: string) => world.write({ action: 'remove', kind: 'node', object: world.view.nodes.get(id)! }),
     recover: () => {
       const cluster = { ...world.view.cluster()!, recovered_at: formatRfc3339(world.clock.now()) };
-      const object = withUnsurveyedNodes(cluster, world.view);
+      const object = withUnsurveyedNodes(cluster, world.view, { nodeId: 'h1' });
       return world.write(
         { action: 'update', kind: 'cluster', object },
         ...planVolumeRecheck(world.view, world.clock.now()),

@@ -128,6 +128,7 @@ function listAwaitedNodes(
   const listedNodeIds = [...(view.cluster()?.unsurveyed_nodes ?? []), ...volume.awaited_nodes];
   const unsurveyed = [...listedNodeIds, ...newCopies.map(({ node_id }) => node_id)];
   const isNeeded = ({ id, status }: Node): boolean => {
+    if (id === view.cluster()?.lost_manager_id) return false;
     if (volume.survey !== 'after_recovery') return mustWaitForData && volume.node_id === '' && unsurveyed.includes(id);
     return mustWaitForData || (status.state !== 'down' && !round.isLate);
   };

@@ -14,7 +14,7 @@ function readStatus({ cluster }: DefaultWorld) {
   const { data_at_risk, risks, troubles } = buildTestHealth(cluster);
   return {
     costs: describeDataAtRisk(data_at_risk, cluster.clock.now()).join('\n'),
-    risks: risks.filter((risk) => risk.includes('backup')).join('\n'),
+    risks: risks.filter((risk) => /backup|recovery-key/.test(risk)).join('\n'),
     advice: troubles.map(({ advice }) => advice).join('\n'),
   };
 }
@@ -51,7 +51,7 @@ test('status: a backup promises nothing for the loss of the only manager, which 
   const { costs, risks } = readStatus(world);
   assert.match(costs, /^everything, unless you have a backup of the managers \(.*\): shop_a$/m);
   assert.match(costs, /of writes \(backup on another host\): shop_b$/m);
-  assert.match(risks, /^1 volume has a backup whose keys are only on the same host/);
+  assert.match(risks, /^no worker can take the place of the only manager.*"swarm manager recovery-key"/);
 
   const managers_status = { last_good_at: formatRfc3339(cluster.clock.now()) };
   const object = makeBackupTarget({ id: 'managers', spec: { name: 'managers' }, managers_status });

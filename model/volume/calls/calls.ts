@@ -7,6 +7,7 @@
 import type { BuildCalls } from '../../follow/build-calls.js';
 import type { HostPathCalls } from '../../host-paths/calls.js';
 import type { NodeLogCalls } from '../../logs/calls.js';
+import type { WorkerCopyCalls } from '../../node/worker-copies.js';
 import type { ProjectCalls } from '../../project/calls.js';
 import type { ProxyNodeCalls } from '../../route/calls.js';
 import type { NodeTaskCalls } from '../../task/calls.js';
@@ -42,6 +43,7 @@ export type NodeCallSchema = DiskCalls &
   FolderBackupCalls &
   FreezeCalls &
   HolderCalls &
+  WorkerCopyCalls &
   ArchiveCalls &
   HostPathCalls &
   HostFolderCalls &

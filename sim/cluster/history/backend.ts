@@ -1,5 +1,6 @@
 /** The simulated back end of the history test: real managers, agents and commands, in virtual time. */
 import type { App as CommandApp } from '../../../cli/app.js';
+import { restoreLostManagerData } from '../../../cli/commands/swarm/lost-manager.js';
 import { renderList } from '../../../cli/render/list.js';
 import { toRawOutput } from '../../../cli/render/escape.js';
 import { buildNodeColumns } from '../../../cli/render/node.js';
@@ -54,6 +55,8 @@ class SimulatedBackend implements History.Backend {
   readonly #faults: HostFaults;
   readonly #membership: Membership;
   readonly #terminal: Terminal;
+  /** As the user has saved it. */
+  #recoveryKey = '';
 
   constructor(run: Run, { hosts, managers }: History.Topology) {
     const { around } = run;
@@ -205,7 +208,15 @@ class SimulatedBackend implements History.Backend {
       this.#containers.install(host);
     },
     'manager backup': (_app, host, args) => this.#membership.backUp(this.#requireResponsive(host), args.at(-1) ?? ''),
-    'manager restore': (_app, host, args) => this.#membership.restore(this.#requireResponsive(host), args.at(-1) ?? ''),
+    'manager recovery-key': async ({ cluster }) => {
+      this.#recoveryKey = (await cluster.issueRecoveryKey({ rotate: false })).recovery_key;
+    },
+    'manager restore': async (app, host, args) => {
+      this.#requireResponsive(host);
+      if (args.length > 2) return this.#membership.restore(host, args.at(-1) ?? '');
+      const lostId = await this.#membership.replaceManager(host, this.calls.workerCopies.read(host), this.#recoveryKey);
+      app.exitCode = await restoreLostManagerData(app, lostId);
+    },
   };
 
   #requireResponsive(host: Host): Host {

@@ -2,7 +2,9 @@
 import { sleep, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { collectPieces, type BufferList } from '../../../lib/pieces.js';
+import { openBackup } from '../../../manager/cluster/recovery/backup.js';
 import { MemoryStore } from '../../../manager/store/memory-store.js';
+import { decodeBackup } from '../../../proto/backup-file.js';
 import { makeNode } from '../../../proto/objects.js';
 import type { Cluster } from '../cluster.js';
 import type { Host } from '../host/host.js';
@@ -85,6 +87,18 @@ export class Membership {
       await this.#cluster.restore(host, kept);
     });
     await sleep(this.#around.clock, START_TIME);
+  }
+
+  /** `swarm manager restore` on a worker, up to the restore of data. Returns the id of the lost manager. */
+  async replaceManager(host: Host, copy: Buffer | undefined, key: string): Promise<string> {
+    if (!copy) throw refuse('this host has no backup of the managers');
+    const { header } = decodeBackup(copy, 'the copy');
+    await this.#defer(async () => {
+      const { store } = await openBackup(copy, { path: 'the copy', key, clock: this.#around.clock });
+      await this.#cluster.replaceManager(host, store, header.node);
+    });
+    await sleep(this.#around.clock, START_TIME);
+    return header.node;
   }
 
   /** Does the work that takes turns of the event loop. Virtual time must not pass, or the seed would not replay. */

@@ -47,6 +47,7 @@ export class Daemon {
   readonly #roles: RoleReconciler;
   readonly #agent: Agent;
   readonly #stopping = new AbortController();
+  #successorAddr: string | undefined;
   #stalls = 0;
   #starvations = 0;
 
@@ -224,7 +225,10 @@ export class Daemon {
       ...host.world.getInternet?.(host, this.#process),
       callNode: host.world.nodeCalls(host, this.#process),
       onFatal: (error) => this.#fail(error),
-      onRemoved: () => this.#roles.handleExpelled(),
+      onRemoved: (succession) => {
+        this.#successorAddr = succession?.addr;
+        this.#roles.handleExpelled();
+      },
       onRoots: () => undefined,
     });
     host.world.onManager(host, this.manager);
@@ -233,6 +237,8 @@ export class Daemon {
     const { manager } = this;
     this.manager = undefined;
     await manager?.close();
+    if (this.#successorAddr) this.#host.managers = [this.#successorAddr];
+    this.#successorAddr = undefined;
   }
   #fail(error: unknown): void {
     if (this.#process.isAlive) this.#host.world.around.onFatal(this.#host.id, error);

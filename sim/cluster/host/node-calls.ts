@@ -23,6 +23,7 @@ import type { Host } from './host.js';
 import type { Machine } from './machine.js';
 import type { Process } from './process.js';
 import { BYTES, Vault } from './vault.js';
+import { WorkerCopies } from './worker-copies.js';
 
 /** For a request to arrive, and again for its answer. */
 const DELAYS = [2, 2, 5, 20, 50, 500];
@@ -40,6 +41,7 @@ export class NodeCalls {
   readonly vault: Vault;
   readonly archive: Archive;
   readonly freezer: Freezer;
+  readonly workerCopies = new WorkerCopies();
   /** Returns why the program in the container has not saved, or "". */
   saveMemory: (host: Host, containerId: string) => string = () => 'its image has no redis-cli';
   readonly #cluster: Cluster;
@@ -78,6 +80,7 @@ export class NodeCalls {
       'backup-summary': refuseDeletion,
       'backup-delete': refuseDeletion,
       ...holders.calls,
+      ...this.workerCopies.calls,
       ...routeCalls,
       ...freezer.calls,
     };

@@ -81,6 +81,7 @@ export class Shop {
       manager.api.createBackupTarget({ spec, node: '', recovery_key: '' }, call),
     );
     await this.pass(1_500);
+    await this.swarm('swarm manager recovery-key');
     await this.swarm('swarm update --task-history-limit 5');
     await this.swarm('swarm node update --label-add disk=ssd h3');
     succeeded(await this.deploy('app:1', { db: placed('node.hostname==h2') }));

@@ -10,7 +10,7 @@ import type { StoredBackup } from '../../../../model/volume/calls/backup.js';
 import { isUnknownRepository } from '../../../../model/volume/held.js';
 import type { HeldRepository } from '../../../../proto/types.js';
 import { formatNodeName } from '../../../rules/volumes/find.js';
-import type { StoreView } from '../../../store/types.js';
+import type { StoreChange, StoreView } from '../../../store/types.js';
 import { listHeldBackups, type HolderCaller } from './list.js';
 import { buildLaterBackupWrites, buildSubjectWrites, getLastGoodTime, NO_SUBJECT } from './records.js';
 import { computeSubjectSuffix, getSubjectSuffix, planBackupKey } from './target.js';
@@ -64,6 +64,14 @@ export async function findLaterBackups(caller: HolderCaller, nodeId: string, rea
     });
     readIds.add(folder.id);
   }
+}
+
+/** Records that the managers know what the node holds, so that advice may say that a volume has no backup. */
+export function planSearchEnd(view: StoreView, nodeId: string): StoreChange[] {
+  const cluster = view.cluster();
+  if (!cluster?.unsearched_nodes.includes(nodeId)) return [];
+  const unsearched_nodes = cluster.unsearched_nodes.filter((id) => id !== nodeId && view.nodes.get(id));
+  return [{ action: 'update', kind: 'cluster', object: { ...cluster, unsearched_nodes } }];
 }
 
 /** Returns none after a failure, since the next measurement tries again. */

@@ -12,7 +12,7 @@ import type { StoreEventHandlers } from '../../../store/watches.js';
 import { isNodeUp } from '../nodes.js';
 import { mayAdopt } from './adoption.js';
 import { giveWay } from './give-way.js';
-import { findLaterBackups } from './identify.js';
+import { findLaterBackups, planSearchEnd } from './identify.js';
 import type { HolderCaller } from './list.js';
 import { measureHolder } from './measure.js';
 import { findSubjectStatus, isHolderUp, NO_HOLDER } from './records.js';
@@ -107,7 +107,12 @@ export class HolderLoop extends KeyedLoop<HolderLoopOptions> {
   #enqueueAdopters(): void {
     const { view } = this.options.store;
     if (Iterator.from(view.heldRepositories.values()).every((record) => isHolderUp(view, record))) return;
-    this.enqueueEach(view.nodes.values(), ({ id }) => this.#mayHaveFolders(id) && this.enqueue(id));
+    this.enqueueEach(view.nodes.values(), ({ id }) => {
+      if (!this.#mayHaveFolders(id)) return;
+      // Its last measurement may have been before the former holder was down.
+      this.#measuredAt.delete(id);
+      this.enqueue(id);
+    });
   }
 
   /** Whether the node may have brought repositories back, whose records name another holder or none, or are lost. */
@@ -140,7 +145,10 @@ export class HolderLoop extends KeyedLoop<HolderLoopOptions> {
       (await giveWay(caller, nodeId, { isDiskFilling: true }))
     )
       await removeDiscarded(caller, nodeId);
-    if (this.#mayLackRecords) await findLaterBackups(caller, nodeId, this.#readIds);
+    if (this.#mayLackRecords) {
+      await findLaterBackups(caller, nodeId, this.#readIds);
+      await caller.store.update((view) => planSearchEnd(view, nodeId));
+    }
     this.#measuredAt.set(nodeId, clock.monotonic());
   }
 

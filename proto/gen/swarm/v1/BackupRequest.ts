@@ -2,7 +2,9 @@
 
 
 export interface BackupRequestInput {
+  'worker_copy'?: (boolean);
 }
 
 export interface BackupRequest {
+  'worker_copy': (boolean);
 }

@@ -36,6 +36,10 @@ export interface ClusterInput {
   'shares'?: (_swarm_v1_StackSharesInput)[];
   'private_copy_nodes'?: (string)[];
   'backup_key'?: (Buffer | Uint8Array | string);
+  'recovery_key'?: (Buffer | Uint8Array | string);
+  'worker_copy_failures'?: ({[key: string]: string});
+  'lost_manager_id'?: (string);
+  'unsearched_nodes'?: (string)[];
 }
 
 export interface Cluster {
@@ -64,4 +68,8 @@ export interface Cluster {
   'shares': (_swarm_v1_StackShares)[];
   'private_copy_nodes': (string)[];
   'backup_key': (Buffer);
+  'recovery_key': (Buffer);
+  'worker_copy_failures': ({[key: string]: string});
+  'lost_manager_id': (string);
+  'unsearched_nodes': (string)[];
 }

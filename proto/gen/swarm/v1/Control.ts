@@ -70,6 +70,8 @@ import type { HealthInput as _swarm_v1_HealthInput, Health as _swarm_v1_Health }
 import type { HostFolderInput as _swarm_v1_HostFolderInput, HostFolder as _swarm_v1_HostFolder } from '../../swarm/v1/HostFolder.js';
 import type { IssueApiCertificateRequestInput as _swarm_v1_IssueApiCertificateRequestInput, IssueApiCertificateRequest as _swarm_v1_IssueApiCertificateRequest } from '../../swarm/v1/IssueApiCertificateRequest.js';
 import type { IssueApiCertificateResponseInput as _swarm_v1_IssueApiCertificateResponseInput, IssueApiCertificateResponse as _swarm_v1_IssueApiCertificateResponse } from '../../swarm/v1/IssueApiCertificateResponse.js';
+import type { IssueRecoveryKeyRequestInput as _swarm_v1_IssueRecoveryKeyRequestInput, IssueRecoveryKeyRequest as _swarm_v1_IssueRecoveryKeyRequest } from '../../swarm/v1/IssueRecoveryKeyRequest.js';
+import type { IssueRecoveryKeyResponseInput as _swarm_v1_IssueRecoveryKeyResponseInput, IssueRecoveryKeyResponse as _swarm_v1_IssueRecoveryKeyResponse } from '../../swarm/v1/IssueRecoveryKeyResponse.js';
 import type { ListAlertChannelsRequestInput as _swarm_v1_ListAlertChannelsRequestInput, ListAlertChannelsRequest as _swarm_v1_ListAlertChannelsRequest } from '../../swarm/v1/ListAlertChannelsRequest.js';
 import type { ListAlertChannelsResponseInput as _swarm_v1_ListAlertChannelsResponseInput, ListAlertChannelsResponse as _swarm_v1_ListAlertChannelsResponse } from '../../swarm/v1/ListAlertChannelsResponse.js';
 import type { ListAnonymousVolumesRequestInput as _swarm_v1_ListAnonymousVolumesRequestInput, ListAnonymousVolumesRequest as _swarm_v1_ListAnonymousVolumesRequest } from '../../swarm/v1/ListAnonymousVolumesRequest.js';
@@ -639,6 +641,15 @@ export interface ControlClient extends grpc.Client {
   issueApiCertificate(argument: _swarm_v1_IssueApiCertificateRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_IssueApiCertificateResponse>): grpc.ClientUnaryCall;
   issueApiCertificate(argument: _swarm_v1_IssueApiCertificateRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_IssueApiCertificateResponse>): grpc.ClientUnaryCall;
   issueApiCertificate(argument: _swarm_v1_IssueApiCertificateRequestInput, callback: grpc.requestCallback<_swarm_v1_IssueApiCertificateResponse>): grpc.ClientUnaryCall;
+  
+  IssueRecoveryKey(argument: _swarm_v1_IssueRecoveryKeyRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_IssueRecoveryKeyResponse>): grpc.ClientUnaryCall;
+  IssueRecoveryKey(argument: _swarm_v1_IssueRecoveryKeyRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_IssueRecoveryKeyResponse>): grpc.ClientUnaryCall;
+  IssueRecoveryKey(argument: _swarm_v1_IssueRecoveryKeyRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_IssueRecoveryKeyResponse>): grpc.ClientUnaryCall;
+  IssueRecoveryKey(argument: _swarm_v1_IssueRecoveryKeyRequestInput, callback: grpc.requestCallback<_swarm_v1_IssueRecoveryKeyResponse>): grpc.ClientUnaryCall;
+  issueRecoveryKey(argument: _swarm_v1_IssueRecoveryKeyRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_IssueRecoveryKeyResponse>): grpc.ClientUnaryCall;
+  issueRecoveryKey(argument: _swarm_v1_IssueRecoveryKeyRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_IssueRecoveryKeyResponse>): grpc.ClientUnaryCall;
+  issueRecoveryKey(argument: _swarm_v1_IssueRecoveryKeyRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_IssueRecoveryKeyResponse>): grpc.ClientUnaryCall;
+  issueRecoveryKey(argument: _swarm_v1_IssueRecoveryKeyRequestInput, callback: grpc.requestCallback<_swarm_v1_IssueRecoveryKeyResponse>): grpc.ClientUnaryCall;
   
   ListAlertChannels(argument: _swarm_v1_ListAlertChannelsRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListAlertChannelsResponse>): grpc.ClientUnaryCall;
   ListAlertChannels(argument: _swarm_v1_ListAlertChannelsRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_ListAlertChannelsResponse>): grpc.ClientUnaryCall;
@@ -1491,6 +1502,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   IssueApiCertificate: grpc.handleUnaryCall<_swarm_v1_IssueApiCertificateRequest, _swarm_v1_IssueApiCertificateResponseInput>;
   
+  IssueRecoveryKey: grpc.handleUnaryCall<_swarm_v1_IssueRecoveryKeyRequest, _swarm_v1_IssueRecoveryKeyResponseInput>;
+  
   ListAlertChannels: grpc.handleUnaryCall<_swarm_v1_ListAlertChannelsRequest, _swarm_v1_ListAlertChannelsResponseInput>;
   
   ListAnonymousVolumes: grpc.handleUnaryCall<_swarm_v1_ListAnonymousVolumesRequest, _swarm_v1_ListAnonymousVolumesResponseInput>;
@@ -1718,6 +1731,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   GetUsage: MethodDefinition<_swarm_v1_GetUsageRequestInput, _swarm_v1_GetUsageResponseInput, _swarm_v1_GetUsageRequest, _swarm_v1_GetUsageResponse>
   GetVolume: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_VolumeInput, _swarm_v1_GetRequest, _swarm_v1_Volume>
   IssueApiCertificate: MethodDefinition<_swarm_v1_IssueApiCertificateRequestInput, _swarm_v1_IssueApiCertificateResponseInput, _swarm_v1_IssueApiCertificateRequest, _swarm_v1_IssueApiCertificateResponse>
+  IssueRecoveryKey: MethodDefinition<_swarm_v1_IssueRecoveryKeyRequestInput, _swarm_v1_IssueRecoveryKeyResponseInput, _swarm_v1_IssueRecoveryKeyRequest, _swarm_v1_IssueRecoveryKeyResponse>
   ListAlertChannels: MethodDefinition<_swarm_v1_ListAlertChannelsRequestInput, _swarm_v1_ListAlertChannelsResponseInput, _swarm_v1_ListAlertChannelsRequest, _swarm_v1_ListAlertChannelsResponse>
   ListAnonymousVolumes: MethodDefinition<_swarm_v1_ListAnonymousVolumesRequestInput, _swarm_v1_ListAnonymousVolumesResponseInput, _swarm_v1_ListAnonymousVolumesRequest, _swarm_v1_ListAnonymousVolumesResponse>
   ListBackupSets: MethodDefinition<_swarm_v1_ListBackupSetsRequestInput, _swarm_v1_ListBackupSetsResponseInput, _swarm_v1_ListBackupSetsRequest, _swarm_v1_ListBackupSetsResponse>

@@ -9,6 +9,7 @@ export interface RestoreResponseInput {
   'known_addrs'?: (string)[];
   'set_aside'?: (string);
   'warnings'?: (string)[];
+  'lost_manager_id'?: (string);
 }
 
 export interface RestoreResponse {
@@ -19,4 +20,5 @@ export interface RestoreResponse {
   'known_addrs': (string)[];
   'set_aside': (string);
   'warnings': (string)[];
+  'lost_manager_id': (string);
 }

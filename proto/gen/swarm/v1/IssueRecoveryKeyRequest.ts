@@ -1,0 +1,10 @@
+// Original file: proto/backup.proto
+
+
+export interface IssueRecoveryKeyRequestInput {
+  'rotate'?: (boolean);
+}
+
+export interface IssueRecoveryKeyRequest {
+  'rotate': (boolean);
+}
