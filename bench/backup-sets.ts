@@ -8,6 +8,7 @@ import { resticImage, resticProgram } from '../e2e/images/restic.js';
 import { sqliteImage } from '../e2e/images/sqlite.js';
 import { Lab } from '../e2e/lab/lab.js';
 import { until } from '../e2e/lab/run.js';
+import { measureLargeDatabase } from './sets/database.js';
 import { measureDefaultBackups } from './sets/default.js';
 import { compareMethods } from './sets/methods.js';
 import { measureWeek } from './sets/week.js';
@@ -21,8 +22,8 @@ import { measureWeek } from './sets/week.js';
  * one after the other, and the disk is synced.
  *
  * Before that, it compares the methods of backups (sets/methods.ts), and measures the size of a week of default backups
- * (sets/week.ts). Their times come last (sets/default.ts). `--only` with `methods`, `week`, `set` or `default` runs one
- * part. Exit code 1 if an aim is missed. The machine must be idle.
+ * (sets/week.ts). Their times come last (sets/default.ts), also for a PostgreSQL of `--mib` under writes
+ * (sets/database.ts). `--only` with `methods`, `week`, `set`, `default` or `database` runs one part. Exit code 1 if an aim is missed. The machine must be idle.
  */
 
 const PAUSE_S = 3;
@@ -34,6 +35,7 @@ const { values } = parseArgs({
     mib: { type: 'string', default: '1024' },
     files: { type: 'string', default: '10000' },
     only: { type: 'string' },
+    postgres: { type: 'string', default: '15' },
     rounds: { type: 'string', default: '3' },
   },
 });
@@ -157,8 +159,9 @@ try {
   }))
     writeFileSync(join(home, name), text);
   const areAimsMet = [
-    values.only === 'default' || (await measureWithTarget()),
+    ['default', 'database'].includes(values.only ?? '') || (await measureWithTarget()),
     isSkipped('default') || (await measureDefaultBackups({ home, bytes, files })),
+    isSkipped('database') || (await measureLargeDatabase({ home, bytes, rounds, version: Number(values.postgres) })),
   ];
   process.exitCode = Number(areAimsMet.includes(false));
 } finally {

@@ -70,6 +70,8 @@ export class BulkThrottle {
   #resumedAt: Millis;
   #sliceEnd: Millis = 0;
   #pause: Promise<void> | undefined;
+  /** The sum of all pauses so far. */
+  pausedTime: Millis = 0;
 
   constructor(clock: Clock, meter: CpuMeter) {
     this.#clock = clock;
@@ -86,6 +88,7 @@ export class BulkThrottle {
     const now = this.#clock.monotonic();
     if (this.#pause || now < this.#sliceEnd) return this.#pause;
     const duration = this.#chargeBucket(now);
+    this.pausedTime += duration;
     this.#resumedAt = now + duration;
     this.#sliceEnd = this.#resumedAt + SLICE_MS;
     if (duration > 0) this.#pause = sleep(this.#clock, duration).then(() => (this.#pause = undefined));
@@ -119,6 +122,13 @@ export function setBulkThrottle(throttle: BulkThrottle | undefined): void {
 
 /** Call it between the steps of bulk work. Returns the pause to wait for, if one is due. */
 export const pauseBulkWork = (): Promise<void> | undefined => processThrottle?.pauseIfDue();
+
+/** Returns the result of bulk work, and its duration without the pauses. */
+export async function timeBulkWork<Result>(clock: Clock, work: () => Promise<Result>): Promise<[Result, Millis]> {
+  const readTime = (): Millis => clock.monotonic() - (processThrottle?.pausedTime ?? 0);
+  const startedAt = readTime();
+  return [await work(), Math.max(0, readTime() - startedAt)];
+}
 
 /** Yields the items with pauses between them. That throttles both their producer and their consumer. */
 export async function* throttleBulk<Item>(items: AsyncIterable<Item>): AsyncGenerator<Item> {

@@ -26,6 +26,14 @@ const CASES: { name: string; argv: string[]; env?: Record<string, string>; isOpe
   { name: 'a password in a file', argv: inShell('--requirepass "$(cat ./password)"') },
   { name: 'a configuration file', argv: ['redis-server', 'redis.conf'] },
   { name: 'an unknown password', argv: inShell('--requirepass "$(head -n 1 password)"'), code: 11 },
+  { name: 'no saves by its configuration file', argv: ['redis-server', 'cache.conf'], isOpen: true, code: 14 },
+  {
+    name: 'no saves, and no CONFIG',
+    argv: ['redis-server', 'cache.conf', '--rename-command', 'CONFIG', 'other'],
+    isOpen: true,
+    code: 14,
+  },
+  { name: 'no CONFIG', argv: [...DIRECT, '--rename-command', 'CONFIG', 'other'], isOpen: true },
   { name: 'no BGSAVE', argv: [...DIRECT, '--rename-command', 'BGSAVE', 'other'], isOpen: true, code: 12 },
 ];
 
@@ -38,6 +46,7 @@ for (const { name, argv, env: ownEnv, isOpen, code = 0 } of CASES)
     symlinkSync(join(root, 'usr/bin/redis-cli'), join(cwd, 'redis-cli'));
     writeFileSync(join(cwd, 'password'), PASSWORD);
     writeFileSync(join(cwd, 'redis.conf'), `port 0\nunixsocket redis.sock\nrequirepass "${PASSWORD}"`);
+    writeFileSync(join(cwd, 'cache.conf'), 'port 0\nunixsocket redis.sock\nsave ""');
     const env = { PATH: `${cwd}:/usr/bin:/bin`, LD_LIBRARY_PATH: libraryFolders(root).join(':'), ...ownEnv };
     const server = spawn(argv[0]!, argv.slice(1), { cwd, env, stdio: 'ignore' });
     t.after(async () => {
@@ -50,7 +59,7 @@ for (const { name, argv, env: ownEnv, isOpen, code = 0 } of CASES)
 
     const save = () => spawnSync('sh', ['-s'], { cwd, env, input: buildSaveScript(argv, []) }).status;
     const dump = join(cwd, 'dump.rdb');
-    assert.equal(save(), code);
+    assert.deepEqual([save(), existsSync(dump)], [code, code === 0]);
     if (code !== 0) return;
     assert.match(readFileSync(dump, 'latin1'), /confirmed/);
     // A save of unchanged data would make each scheduled backup store a new file.

@@ -17,6 +17,9 @@ const OBSTACLES = new Map([
   [13, 'its save has failed'],
 ]);
 
+/** The exit code for a server that was told never to save. It is left alone, since its next start would load the file. */
+const EXIT_NEVER_SAVES = 14;
+
 /** A word of a shell's command, whose only command substitution reads a file. */
 const SHELL_WORD = String.raw`(?:\$\(cat [\w./"$\{\}-]+\)|'[^']*'|"(?:\$\(cat [\w./$\{\}-]+\)|\\.|\$(?!\()|[^"\\$\x60])*"|\\.|[^\s;&|<>()'"\\\x60])+`;
 /** The variables whose values the images of Redis Stack, Valkey and Bitnami add to the server's command. */
@@ -71,6 +74,13 @@ connect() {
   # With another port of its own, this one may be that of a server which shares its network.
   [ -z "$chosen" ] && log_in -p 6379
 }
+never_saves() {
+  rules=$(call CONFIG GET save)
+  case $rules in
+    save*) [ "$rules" = save ] ;;
+    *) [ "$(configured save | wc -c)" -eq 1 ] ;;
+  esac
+}
 await_save() {
   while has rdb_bgsave_in_progress:1; do
     sleep 0.2 || sleep 1
@@ -82,6 +92,7 @@ main() {
   cli=$(command -v redis-cli || command -v valkey-cli || command -v keydb-cli) || exit 10
   connect || exit 11
   has aof_enabled:1 && has aof_rewrite_in_progress:0 && exit 0
+  has aof_enabled:0 && never_saves && exit ${EXIT_NEVER_SAVES}
   # A save that runs already lacks the latest writes.
   await_save
   has rdb_changes_since_last_save:0 && has rdb_last_bgsave_status:ok && exit 0
@@ -113,6 +124,7 @@ export async function saveRedis(
   const request = { ...command, input, timeoutMs: limits.backup_hook_ms };
   try {
     const { code } = await runArchiveCommand(deps, request, signal);
+    if (code === EXIT_NEVER_SAVES) return { obstacle: '', neverSaves: true };
     return { obstacle: code === 0 ? '' : (OBSTACLES.get(code) ?? 'no shell script runs in its container') };
   } catch (error) {
     if (!hasCode(error, 'BACKUP_COMMAND_FAILED')) throw error;

@@ -17,7 +17,8 @@ import { formatRepositoryFolder } from '../../model/volume/repository.js';
 import type { NodeCallContext } from '../server/calls.js';
 import { loadDump } from './load-dump.js';
 import type { PoolDeps } from './pool.js';
-import { recoverDatabase } from './postgres/recover.js';
+import { recoverDatabase, unpackDatabase } from './postgres/recover.js';
+import { hasEmptiedUnloggedTables } from './postgres/unlogged.js';
 import { Restic } from './restic.js';
 import { RESTORE_ROOT, createStagingMount, type BackupRestorer } from './restorer.js';
 import { restoreSeed } from './seed-file.js';
@@ -36,7 +37,7 @@ const restoreFiles: BackupRestorer = async (job) => {
 const RESTORERS: Partial<Record<StoredBackup['kind'], BackupRestorer>> = {
   files: restoreFiles,
   dump: loadDump,
-  base: recoverDatabase,
+  base: (job) => (job.backup.base ? recoverDatabase(job) : unpackDatabase(job)),
 };
 
 export function restoreBackup(
@@ -74,7 +75,7 @@ export function restoreBackup(
     const result = await (isAccessible ? restoreWithinReserve(folder) : restoreIntoStaging(context.signal));
     // A restore test only proves that the backup is usable. Its data is discarded, so it need not be flushed to disk.
     if (!request.test) await syncToDisk(deps.clock, isAccessible ? folder : undefined);
-    return result;
+    return { ...result, hasEmptiedTables: await hasEmptiedUnloggedTables(folder, request.backup) };
   });
 }
 

@@ -86,6 +86,7 @@ export function toStoredBackups(snapshots: readonly ResticSnapshot[], { withSusp
         ...(suspect && { suspect }),
         ...(seedBytes > 0 && { seedBytes }),
         ...(getSnapshotTag(snapshot, 'chain') !== '' && { base: parseBaseBackup(snapshot) }),
+        ...(getSnapshotTag(snapshot, 'path') !== '' && { dataPath: getSnapshotTag(snapshot, 'path') }),
         ...(getSnapshotTag(snapshot, 'set.id') !== '' && { set: parseBackupSetTags(snapshot) }),
       },
     ];

@@ -11,7 +11,7 @@ const { O_RDONLY, O_RDWR, O_CREAT, O_NONBLOCK } = constants;
 const CHUNK_BYTES = 2 ** 20;
 const BLOCK_BYTES = 2 ** 16;
 /** Chunks in flight while the writers are frozen. Each takes two of the threads that also write the raft log. */
-const FROZEN_LANES = 2;
+export const FROZEN_LANES = 2;
 
 export type PatchResult = 'same' | 'patched' | 'vanished';
 

@@ -9,7 +9,7 @@ import { chmod, copyFile, mkdir, stat, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import type { EngineVolume } from '../../engine/archives/volume-folder.js';
 import { must } from '../../lib/assert.js';
-import type { Clock } from '../../lib/clock.js';
+import type { Clock, Millis } from '../../lib/clock.js';
 import { withDiskReserve, type DiskShortage } from '../../lib/disk-reserve.js';
 import { readDiskSpace } from '../../lib/disk.js';
 import { swarmError } from '../../lib/errors.js';
@@ -21,7 +21,16 @@ import type { DiskBudget } from '../holder/budget.js';
 import type { TreePath } from '../volumes/tree.js';
 import { removePaths, writePaths, type PassFolders } from './copy-files.js';
 import { COPIES_FOLDER, getCopiesFolder, removeCopiesFolder } from './copy-folder.js';
-import { findDifference, formatPath, isSameVersion, listTree, sumBytes, type TreeListing } from './listing.js';
+import type { FreezeEstimate } from './estimate.js';
+import {
+  findDifference,
+  formatPath,
+  getChangeTime,
+  isSameVersion,
+  listTree,
+  sumBytes,
+  type TreeListing,
+} from './listing.js';
 import {
   isSettled,
   listSparseCandidates,
@@ -67,6 +76,8 @@ export class PrivateCopy {
   budget: DiskBudget | undefined;
   /** Its size after the last pass. */
   bytes = 0;
+  /** From the last live pass. */
+  estimate: FreezeEstimate = { duration: 0, cause: '' };
 
   private constructor(volume: EngineVolume, source: HostSource | undefined, folderName: string, canClone: boolean) {
     this.volume = volume;
@@ -145,6 +156,12 @@ export class CopyUpdater {
     const { record, canClone } = this.copy;
     const sparse = await findSparseFiles(this.#folders.source, listSparseCandidates(record, listing), options.signal);
     return { listing, plan: planPass(record, listing, { canClone, sparse, isLive: options.isLive }), openFiles };
+  }
+
+  /** Returns the size of the files that have changed since that time. */
+  async measureChanges(since: Millis, options: PassOptions): Promise<number> {
+    const listing = await this.#list('source', options);
+    return sumBytes(listing.values().filter((entry) => getChangeTime(entry) >= since));
   }
 
   /** If it is aborted, the next pass continues the work. Throws FREEZE_NO_SPACE, FREEZE_OVER_BUDGET, FREEZE_COPY_FAILED. */

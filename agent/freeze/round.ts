@@ -4,15 +4,15 @@ import { basename, dirname } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { findVolumeFolder, type EngineVolume } from '../../engine/archives/volume-folder.js';
 import { must } from '../../lib/assert.js';
+import { timeBulkWork } from '../../lib/bulk-throttle.js';
 import { SECOND, sleep, type Millis } from '../../lib/clock.js';
 import { getErrorMessage, hasCode, SwarmError, swarmError } from '../../lib/errors.js';
-import { formatBytes, formatCount } from '../../lib/format.js';
 import { generateId } from '../../lib/id.js';
-import { limits } from '../../lib/limits.js';
 import { formatMillis } from '../../lib/units.js';
 import { isWithin } from '../../model/host-paths/binds.js';
 import type { NodeCallRequest, NodeCallResult } from '../../model/volume/calls/calls.js';
 import type { FreezeVolume } from '../../model/volume/calls/freeze.js';
+import { VolumeCallError } from '../../model/volume/calls/volume-error.js';
 import { isSameCopy } from '../../model/volume/marks.js';
 import { resolveExistingFolder } from '../host-folders/resolve.js';
 import { ensureStandIn } from '../host-folders/stand-in.js';
@@ -24,10 +24,10 @@ import { readMark } from '../volumes/marks.js';
 import { createBarrier, NO_BARRIER, type FreezeBarrier } from './barrier.js';
 import { removeCopiesFolder } from './copy-folder.js';
 import type { FreezeDeps } from './deps.js';
+import { estimateFreeze } from './estimate.js';
 import { whileFrozen } from './freeze.js';
 import { isGone, type Freezer } from './freezer.js';
 import { describeLargestChange } from './largest-change.js';
-import { sumBytes } from './listing.js';
 import type { OpenFiles } from './plan.js';
 import { measureCopy, PrivateCopy, type CopyUpdater, type CopyPass, type HostSource } from './private-copy.js';
 import { checkFreezable, listOpenFiles, listWriters, type WritingContainer } from './writers.js';
@@ -54,6 +54,18 @@ const QUICK_PASS: Millis = SECOND;
 const LIVE_PASSES_MAX = 3;
 /** The engine reports the exit of a container within this time. */
 const EXIT_REPORT_DELAY: Millis = SECOND;
+
+export function measureChanges(
+  deps: FreezeDeps,
+  { volume, period }: NodeCallRequest<'freeze-measure'>,
+  { signal }: NodeCallContext,
+): Promise<NodeCallResult<'freeze-measure'>> {
+  return withRound(deps, { volumes: [volume], maxFreeze: 0, signal }, async (round) => {
+    const updater = must(round.updaters[0], 'the private copy');
+    const since = deps.clock.now() - period;
+    return { bytes: updater.copy.canClone ? 0 : await updater.measureChanges(since, { isLive: true, signal }) };
+  });
+}
 
 export function refreshCopy(
   deps: FreezeDeps,
@@ -84,7 +96,9 @@ export function freezeCopies(
   const { signal } = context;
   const barrier = coordinated ? createBarrier(context, deps.clock) : NO_BARRIER;
   return withRound(deps, { volumes, maxFreeze, signal }, async (round) => {
-    for (const updater of round.updaters) if (updater.copy.record.size === 0) await runLivePasses(round, updater);
+    for (const updater of round.updaters)
+      if (updater.copy.record.size === 0) await blameOnFailure(updater, runLivePasses(round, updater));
+    checkTotalEstimate(round);
     await barrier.awaitAllReady();
     const ids = round.writers.map(({ id }) => id);
     const freezing = deps.containerMutex.run(ids, () => runFrozenPasses(round, barrier));
@@ -95,8 +109,8 @@ export function freezeCopies(
     });
     await checkSameWriters(round);
     for (const { updater, pass } of result) {
-      await updater.checkCopy(pass, { isLive: true, signal });
-      await updater.checkXattrs({ isLive: true, signal });
+      await blameOnFailure(updater, updater.checkCopy(pass, { isLive: true, signal }));
+      await blameOnFailure(updater, updater.checkXattrs({ isLive: true, signal }));
     }
     const copies = result.map(({ updater, pass, seed }) => {
       updater.copy.frozen = { id: generateId(deps.random), seed };
@@ -109,78 +123,89 @@ export function freezeCopies(
 const findOpenFiles = ({ deps: { volumeGuard, clock }, names, signal }: Round): Promise<OpenFiles> =>
   listOpenFiles(volumeGuard.engine, names, { clock, signal });
 
+/** Throws FREEZE_TOO_LARGE. A cold cache or a first copy slows the early passes, so only the last one can refuse. */
 async function runLivePasses(round: Round, updater: CopyUpdater): Promise<CopyPass> {
-  const { deps, maxFreeze, signal } = round;
+  const [{ deps, maxFreeze, signal }, { copy }] = [round, updater];
   const options = { isLive: true, signal };
   for (let count = 1; ; count++) {
-    const pass = await updater.plan(await findOpenFiles(round), options);
-    // Only the last pass shows how much keeps changing. The others may have a file that was written once.
-    checkSize(updater.copy, pass, { maxFreeze, isLast: count === LIVE_PASSES_MAX });
+    const openFiles = await findOpenFiles(round);
+    const [pass, listing] = await timeBulkWork(deps.clock, () => updater.plan(openFiles, options));
     const startedAt = deps.clock.monotonic();
-    await updater.apply(pass, options);
-    if (count === LIVE_PASSES_MAX || deps.clock.monotonic() - startedAt < QUICK_PASS) return pass;
+    copy.estimate = estimateFreeze(pass, { listing, copying: 0 }, copy.canClone);
+    if (copy.estimate.duration <= maxFreeze) {
+      const [, copying] = await timeBulkWork(deps.clock, () => updater.apply(pass, options));
+      copy.estimate = estimateFreeze(pass, { listing, copying }, copy.canClone);
+    }
+    const [fits, isLast] = [copy.estimate.duration <= maxFreeze, count === LIVE_PASSES_MAX];
+    if (fits && (isLast || deps.clock.monotonic() - startedAt < QUICK_PASS)) return pass;
+    if (isLast) throw createTooLargeError(copy, formatMillis(maxFreeze), describeLargestChange([pass]));
   }
 }
+
+/** Volumes that fit one by one may not fit into one freeze. Then the slowest is refused. */
+function checkTotalEstimate({ updaters, maxFreeze }: Round): void {
+  const copies = updaters.map(({ copy }) => copy).sort((a, b) => b.estimate.duration - a.estimate.duration);
+  if (copies.reduce((sum, { estimate }) => sum + estimate.duration, 0) > maxFreeze)
+    throw createTooLargeError(must(copies[0], 'a copy'), `${formatMillis(maxFreeze)} together with the other volumes`);
+}
+
+const createTooLargeError = ({ volume: { Name: name }, estimate }: PrivateCopy, limit: string, suggestion = '') =>
+  new VolumeCallError(name, swarmError('FREEZE_TOO_LARGE', { name, found: estimate.cause, limit }, { suggestion }));
 
 async function runFrozenPasses(round: Round, barrier: FreezeBarrier) {
   const { deps, updaters, freezers, maxFreeze, signal } = round;
   const openFiles = await findOpenFiles(round);
-  const passes: CopyPass[] = [];
+  const parts = updaters.map((updater) => ({ updater, passes: [] as CopyPass[], duration: 0 }));
+  const runStep = <Result>(part: (typeof parts)[number], step: Promise<Result>): Promise<Result> => {
+    const startedAt = deps.clock.monotonic();
+    return blameOnFailure(part.updater, step).finally(() => (part.duration += deps.clock.monotonic() - startedAt));
+  };
   const freezing = whileFrozen({ freezers, limit: maxFreeze, clock: deps.clock, signal }, async (signal) => {
     const options = { isLive: false, signal };
     await barrier.reportFrozen();
     const results = [];
-    for (const updater of updaters) {
+    for (const part of parts) {
+      const { updater } = part;
       updater.copy.frozen = undefined;
-      const pass = await updater.plan(openFiles, options);
-      passes.push(pass);
-      await updater.apply(pass, options).catch(async (error: unknown) => {
+      const pass = await runStep(part, updater.plan(openFiles, options));
+      part.passes.push(pass);
+      const applying = updater.apply(pass, options).catch(async (error: unknown) => {
         // A file that has vanished is no fault of the copy.
         if (hasCode(error, 'FREEZE_COPY_FAILED')) await updater.checkVolumeUnchanged(pass, options);
         throw error;
       });
-      results.push({ updater, pass, seed: formatSeed(updater.copy.volume) });
+      await runStep(part, applying);
+      results.push({ part, updater, pass, seed: formatSeed(updater.copy.volume) });
     }
     // The check comes last, so that it covers the instant at which all nodes were frozen.
     await barrier.awaitAllFrozen(signal);
-    for (const { updater, pass } of results) await updater.checkVolumeUnchanged(pass, options);
+    for (const { part, updater, pass } of results) await runStep(part, updater.checkVolumeUnchanged(pass, options));
     return results;
   });
   return freezing.catch((error: unknown) => {
-    throw error instanceof SwarmError && error.code === 'FREEZE_OVERTIME' ? withLargestChange(error, passes) : error;
+    if (!hasCode(error, 'FREEZE_OVERTIME')) throw error;
+    const { updater, passes } = must(parts.toSorted((a, b) => b.duration - a.duration)[0], 'the slowest volume');
+    const message = getErrorMessage(error) + describeLargestChange(passes);
+    throw new VolumeCallError(updater.copy.volume.Name, new SwarmError('FREEZE_OVERTIME', message));
   });
 }
 
-const withLargestChange = ({ code, message }: SwarmError, passes: readonly CopyPass[]): SwarmError =>
-  new SwarmError(code, message + describeLargestChange(passes));
+const blameOnFailure = <Result>({ copy: { volume } }: CopyUpdater, work: Promise<Result>): Promise<Result> =>
+  work.catch((cause: unknown) => {
+    const error = toRoundError(cause, volume.Name);
+    throw error instanceof SwarmError ? new VolumeCallError(volume.Name, error) : error;
+  });
 
 /** A container that has started meanwhile was not frozen, and may have written through a mapping. */
 async function checkSameWriters({ deps, names, writers }: Round): Promise<void> {
-  const added = (await listWriters(deps.volumeGuard.engine, names)).find(
-    ({ id, startedAt }) => !writers.some((known) => known.id === id && known.startedAt === startedAt),
-  );
-  if (added)
-    throw swarmError('FREEZE_DISTURBED', {
-      name: names.join(', '),
-      why: `${added.name} has started during the freeze. Try again`,
-    });
-}
-
-function checkSize(
-  { volume: { Name: name } }: PrivateCopy,
-  pass: CopyPass,
-  { maxFreeze, isLast }: { maxFreeze: Millis; isLast: boolean },
-): void {
-  const { listing, plan } = pass;
-  const [seconds, limit] = [maxFreeze / SECOND, formatMillis(maxFreeze)];
-  if (listing.size > seconds * limits.freeze_files_per_second)
-    throw swarmError('FREEZE_TOO_LARGE', { name, found: formatCount(listing.size, 'file'), limit });
-  const changing = sumBytes([...plan.patched, ...plan.archived].flatMap((path) => listing.get(path) ?? []));
-  if (isLast && changing > seconds * limits.freeze_bytes_per_second)
-    throw withLargestChange(
-      swarmError('FREEZE_TOO_LARGE', { name, found: `${formatBytes(changing)} of changing files`, limit }),
-      [pass],
+  for (const name of names) {
+    const added = (await listWriters(deps.volumeGuard.engine, [name])).find(
+      ({ id, startedAt }) => !writers.some((known) => known.id === id && known.startedAt === startedAt),
     );
+    if (!added) continue;
+    const why = `${added.name} has started during the freeze. Try again`;
+    throw new VolumeCallError(name, swarmError('FREEZE_DISTURBED', { name, why }));
+  }
 }
 
 async function withRound<Result>(
@@ -206,6 +231,7 @@ async function withRound<Result>(
     // Such a copy would only waste space, or its record cannot be trusted.
     if (COPY_ENDING_CODES.some((code) => hasCode(error, code)))
       for (const { volume } of found) {
+        if (error instanceof VolumeCallError && error.volume !== volume.Name) continue;
         deps.copies.delete(volume.Name);
         await removeCopiesFolder(volume);
       }

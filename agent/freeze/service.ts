@@ -26,6 +26,10 @@ export class FreezeService {
 
   get calls(): NodeCallHandlers<keyof FreezeCalls> {
     return {
+      'freeze-measure': (request, context) =>
+        this.#runRound([request.volume], async () =>
+          (await import('./round.js')).measureChanges(this.#deps, request, context),
+        ),
       'freeze-refresh': (request, context) =>
         this.#runRound([request.volume], async () =>
           (await import('./round.js')).refreshCopy(this.#deps, request, context),

@@ -18,6 +18,7 @@ import type {
   NodeCallRequest,
   NodeCallResult,
 } from '../../model/volume/calls/calls.js';
+import { VolumeCallError } from '../../model/volume/calls/volume-error.js';
 
 export interface NodeCallContext {
   /** Aborted when the manager no longer waits. */
@@ -86,11 +87,11 @@ export class NodeCallServer {
     response.end();
   }
 
-  #toWireError(call: NodeCallName, error: unknown): { code: string; message: string } {
+  #toWireError(call: NodeCallName, error: unknown): NonNullable<CallLine['error']> {
     if (!(error instanceof SwarmError)) this.#log.error({ err: error, call }, 'a call of a manager failed');
     const { code, message } =
       error instanceof SwarmError ? error : swarmError('INTERNAL', { detail: getErrorMessage(error) });
-    return { code, message };
+    return { code, message, ...(error instanceof VolumeCallError && { volume: error.volume }) };
   }
 }
 

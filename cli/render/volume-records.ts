@@ -8,7 +8,7 @@ import { BACKUP_CAVEATS } from '../../lib/data-at-risk-text.js';
 import { formatDuration } from '../../lib/units.js';
 import { listVolumeBackupProblems } from '../../model/volume/backup-health.js';
 import { findLatestBackupAge } from '../../model/volume/backup-age.js';
-import { getLastFreeze } from '../../model/volume/methods/freeze.js';
+import { getLastFreeze, hasOutgrownFreeze } from '../../model/volume/methods/freeze.js';
 import { getOperationName } from '../../model/volume/operation-text.js';
 import type { NodeNameLookup } from '../../model/volume/refs.js';
 import { truncateToSecond } from '../../model/volume/spans.js';
@@ -56,6 +56,7 @@ export function renderVolumePretty(volume: Volume, names: NodeNameLookup, now: M
         : []),
       ...(caveat ? [` Data Age:	unknown, since ${BACKUP_CAVEATS[caveat]}`] : []),
       ...(dailyUpload === undefined ? [] : [` Upload:	${formatDockerBytes(dailyUpload)} a day`]),
+      ...(hasOutgrownFreeze(volume) ? [' Made As:	base backups, since its database has outgrown the freeze'] : []),
       ...(lastFreeze > 0 ? [` Last Freeze:	${formatDuration(lastFreeze)}`] : []),
       ...(backup.suspect
         ? [` Suspect:	${formatTimeAgo(backup.suspect.began_at, now)}, only ${formatDockerBytes(backup.suspect.bytes)}`]

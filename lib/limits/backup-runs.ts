@@ -26,9 +26,14 @@ export const backupRunLimits = {
    * short job ends.
    */
   freeze_retry_ms: [2_000, 3_000, 5_000],
-  /** What even a fast, idle host cannot exceed in a freeze: files listed twice, and bytes compared. */
-  freeze_files_per_second: 150_000,
-  freeze_bytes_per_second: 4e9,
+  /** What even a slow host manages in a freeze, unless it is overloaded: files listed twice, and bytes compared. */
+  freeze_files_per_second_min: 20_000,
+  freeze_bytes_per_second_min: 2e8,
+  /**
+   * A PostgreSQL with more in changing files gets default backups as base backups. A freeze compares this much in about
+   * half a second, for which all commits wait.
+   */
+  freeze_database_bytes_max: 256 * 2 ** 20,
   /** Default of `timeout`. Enough for a first backup of 100 GB at 5 MB/s. */
   backup_timeout_default_ms: 6 * 3600_000,
   /**

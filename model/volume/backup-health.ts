@@ -75,18 +75,18 @@ export function listVolumeBackupProblems(volume: Volume, now: Millis, ref = volu
   return status.restore_failure === '' || hasReturned ? problems : [toRestoreProblem(status, ref), ...problems];
 }
 
-/** Data that default backups have never had is only a risk. */
+/** A skip is tried again soon, so only one that lasts raises an alert. A backup that was removed does so at once. */
 function listSkipProblems(
   { had_backup, since, message }: BackupSkip,
   { name, backup_status: status, stacks: [stack = ''] }: Volume,
   now: Millis,
 ): BackupProblem[] {
-  if (!had_backup) return [];
-  const isTransient = status.last_good_at !== '' && now < parseTime(since) + limits.default_backup_grace_ms;
+  const isRemoved = had_backup && status.last_good_at === '';
+  const isTransient = !isRemoved && now < parseTime(since) + limits.default_backup_grace_ms;
   const advice = `Remove the cause, and use "swarm stack backup ${shellQuote(stack)}". If the data needs no backup, set ${formatVolumeSetting('x-backup', 'false', name)}`;
   return [
     {
-      kind: status.last_good_at === '' ? 'removed' : 'failed',
+      kind: isRemoved ? 'removed' : 'failed',
       text: message,
       advice,
       ...(isTransient && { isTransient }),

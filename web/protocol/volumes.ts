@@ -78,6 +78,8 @@ export interface VolumeDetail extends VolumeSummary {
   dailyUpload: number | null;
   /** In milliseconds. 0 unless the method `freeze` has measured it. */
   lastFreeze: number;
+  /** Whether its PostgreSQL gets base backups instead of that method. */
+  hasOutgrownFreeze: boolean;
   /** Why the last round of that method was given up, or "". */
   givenUp: string;
   /** Why the data in the last good backup may be older than the backup, or "". */

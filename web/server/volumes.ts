@@ -13,7 +13,7 @@ import { formatTaskName } from '../../model/task/name.js';
 import { isTerminal, isDesiredToRun } from '../../model/task/state.js';
 import { resolveOnLossPolicy, listVolumesUsedByTask } from '../../model/volume/binding.js';
 import { findLatestBackupAge } from '../../model/volume/backup-age.js';
-import { getLastFreeze } from '../../model/volume/methods/freeze.js';
+import { getLastFreeze, hasOutgrownFreeze } from '../../model/volume/methods/freeze.js';
 import { formatExactVolumeRef } from '../../model/volume/names.js';
 import {
   describeOperationProgress,
@@ -205,6 +205,7 @@ async function fetchVolumeDetail(ref: string, context: WebUiCallContext): Promis
     backupHolders: status.holder_ids.map((id) => state.getNodeName(id)),
     dailyUpload: computeDailyUpload(status) ?? null,
     lastFreeze: nanosToMillis(getLastFreeze(volume)),
+    hasOutgrownFreeze: hasOutgrownFreeze(volume),
     givenUp: status.given_up,
     backupCaveat: caveat ? BACKUP_CAVEATS[caveat] : '',
     suspectBackup: status.suspect && { at: status.suspect.began_at, bytes: status.suspect.bytes },

@@ -12,8 +12,16 @@ import { STANDBY_ROLE } from '../../../model/volume/standby.js';
 export const UNPACK = `
 tar -x --numeric-owner && cat >/dev/null
 owner=$(stat -c %u:%g PG_VERSION)
-chown "$owner" . backup_manifest && chmod 700 .
+chown "$owner" . && chmod 700 .
+[ ! -e backup_manifest ] || chown "$owner" backup_manifest
 echo "$owner"`;
+
+/** Like UNPACK, into the folder $1. The server's user also gets the folders above it, up to the top of the volume. */
+export const UNPACK_STANDALONE = `
+mkdir -p "$1" && cd "$1"
+${UNPACK}
+rm -f backup_manifest
+until [ "$PWD" = "$0" ]; do cd .. && chown "$owner" .; done`;
 
 const FILTER_SEGMENTS = `grep -E '^[0-9A-F]{24}$'`;
 

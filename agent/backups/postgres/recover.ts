@@ -41,6 +41,7 @@ import {
   PRINT_LAST_RECORD,
   RECOVER,
   UNPACK,
+  UNPACK_STANDALONE,
   UNPACK_PART,
 } from './recover-scripts.js';
 import { runScript, type ScriptLocation } from './run-script.js';
@@ -64,6 +65,18 @@ export const recoverDatabase: BackupRestorer = (job) =>
     const replayed = { ...(await replayWal(job, database, missingSegment)), ...(warning && { warning }) };
     const { test } = job.request;
     return test ? { replayed, checked: await checkDatabase(job, database, test.query) } : { replayed };
+  });
+
+/**
+ * Restores a base backup that has no archive. Like a frozen copy, it goes where the data was, and the service recovers it
+ * when it starts. So it needs no loader, and suits anonymous volumes and host folders too.
+ */
+export const unpackDatabase: BackupRestorer = (job) =>
+  withStagingSandbox(job, async ({ id: containerId }) => {
+    const args = [must(job.backup.dataPath, 'the path of its data folder')];
+    const input = streamBackupContent(job);
+    await runScript(job, { containerId, folder: STAGING_PATH }, { script: UNPACK_STANDALONE, args, input });
+    return {};
   });
 
 /**

@@ -22,6 +22,7 @@ import { addConsentOptions, runWithConsentPrompts } from '../consent.js';
 import { confirm } from '../../confirm.js';
 import type { AddCommand } from '../shared.js';
 import { addFollowOptions, type FollowFlags } from '../volume/follow.js';
+import { RESTORE_GAPS_HELP } from '../volume/restore-gaps.js';
 import { followStackOperation } from './follow-operation.js';
 import { createWarning } from '../../../model/warnings/warning.js';
 
@@ -71,6 +72,7 @@ export const addCommand: AddCommand = (command, app) => {
 Brings back the services, volumes, host folders, secrets, configs, project files and built images of a backup set.
 A new cluster needs only the target, with its password and recovery key. Do not deploy the stack first.
 A running stack stops only when all data is staged. The data that it had is set aside, and never deleted.
+${RESTORE_GAPS_HELP}
 
 ${TIMES_HELP}
 

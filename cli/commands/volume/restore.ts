@@ -18,6 +18,7 @@ import { confirm } from '../../confirm.js';
 import type { AddCommand } from '../shared.js';
 import { parseRevision } from '../stack/revisions.js';
 import { addFollowOptions, followVolumeOperation, showPreview, type FollowFlags } from './follow.js';
+import { RESTORE_GAPS_HELP } from './restore-gaps.js';
 import { formatWithUtcOffset, parsePastTime } from './times.js';
 import { RESTIC_CALL_OPTIONS } from '../backup-target/options.js';
 import { formatPromptedRisk } from '../../render/warning.js';
@@ -66,6 +67,7 @@ The volume changes only when the restored data is complete. Its old data is set 
 If the last backup is suspect, you must choose one with --snapshot.
 The method postgres restores any point in time, and fails if the replay of the WAL ends early.
 With other methods, you get the last backup before it.
+${RESTORE_GAPS_HELP}
 
 ${TIMES_HELP}
 

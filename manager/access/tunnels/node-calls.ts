@@ -16,6 +16,7 @@ import {
   type NodeCallRequest,
   type NodeCallResult,
 } from '../../../model/volume/calls/calls.js';
+import { VolumeCallError } from '../../../model/volume/calls/volume-error.js';
 import { formatNodeName } from '../../rules/volumes/find.js';
 import type { StoreView } from '../../store/types.js';
 import { createNodeEngineClient, pingNode } from './node-engine.js';
@@ -81,7 +82,10 @@ export function createNodeCaller({
         if (Buffer.isBuffer(part)) continue;
         const { progress, result, error } = part;
         if (progress) onProgress?.(progress);
-        if (error) throw new SwarmError(isErrorCode(error.code) ? error.code : 'INTERNAL', error.message);
+        if (error) {
+          const failure = new SwarmError(isErrorCode(error.code) ? error.code : 'INTERNAL', error.message);
+          throw error.volume === undefined ? failure : new VolumeCallError(error.volume, failure);
+        }
         if (result) return result;
       }
       throw new Error('the answer ended early');

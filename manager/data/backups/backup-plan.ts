@@ -15,7 +15,7 @@ import { isAfter, isDesiredToRun } from '../../../model/task/state.js';
 import { resolveOnLossPolicy } from '../../../model/volume/binding.js';
 import type { BackupSource, ContainerExecRequest, ResticRepository } from '../../../model/volume/calls/backup.js';
 import { formatRecordName } from '../../../model/volume/host-folder.js';
-import { getSharedMaxFreeze } from '../../../model/volume/methods/freeze.js';
+import { getSharedMaxFreeze, isFrozenForBackups } from '../../../model/volume/methods/freeze.js';
 import { getBackupMethod, runsCommands } from '../../../model/volume/methods/table.js';
 import type { BackupPreview } from '../../../proto/gen/swarm/v1/BackupPreview.js';
 import type { FreezeForecast } from '../../../proto/gen/swarm/v1/FreezeForecast.js';
@@ -41,6 +41,8 @@ export interface BackupPlan {
    * method `stop`, a second pass follows while the tasks are stopped, so no command can run during that one.
    */
   pass: { source: BackupSource; before?: ContainerExecRequest; after?: ContainerExecRequest };
+  /** Why a database that has outgrown the method `freeze` cannot get a base backup instead. */
+  baseBackupObstacle?: string;
 }
 
 /** Returns for how long a backup may keep the volume's tasks stopped. 0 in the policy selects the default. */
@@ -250,7 +252,7 @@ const createImpossibleError = (volume: Volume, reason: string): Error =>
 /** Previews the backup of volumes that are backed up as of the same moment. */
 export function buildBackupPreview(view: StoreView, target: string, volumes: readonly Volume[]): BackupPreview {
   const stopping = volumes.filter(({ policy: { backup } }) => backup && getBackupMethod(backup).stopsTasks);
-  const frozen = volumes.filter(({ policy: { backup } }) => backup && getBackupMethod(backup).freezesTasks);
+  const frozen = volumes.filter(isFrozenForBackups);
   return {
     target,
     volumes: volumes.map((volume) => toPreviewedVolume(view, volume, frozen)),

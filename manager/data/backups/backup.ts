@@ -23,6 +23,7 @@ import { withOperationResult } from '../../rules/volumes/operation.js';
 import { QuorumGate } from '../volumes/quorum-gate.js';
 import type { ProcedureResult, VolumeProcedure, VolumeOperationRun } from '../volumes/run.js';
 import { checkStoppable, getMaxPause, isCommandTaskStarting, planBackup, getBackupTimeout } from './backup-plan.js';
+import { planBaseBackupIfOutgrown } from './built-in/outgrown.js';
 import { placeRepositories } from './built-in/place.js';
 import { FreezeRound, isRoundGivenUp } from './freeze-round.js';
 import { MultiVolumeBackup } from './multi-volume-backup.js';
@@ -60,17 +61,19 @@ async function backUp(operationRun: VolumeOperationRun, callNode: CallNode): Pro
     operationRun.report({ step: 'waiting for its task to start' });
     await operationRun.waitUntil(() => !isStarting(), limits.archive_patience_ms);
   }
-  const save = await saveMemory({ view, clock, callNode, signal: operationRun.signal }, getLatestRecord());
+  const context = { view, clock, callNode, signal: operationRun.signal };
+  const save = await saveMemory(context, getLatestRecord());
   // The archive may have found another database meanwhile, whose backup must not make the earlier ones expire.
   const latest = withSaveResult(getLatestRecord(), save);
   const run = { ...operationRun.forVolume(latest), report: operationRun.report.bind(operationRun) };
-  const backup = new VolumeBackup(run, planBackup(view, run.volume), callNode, save);
+  const plan = await planBaseBackupIfOutgrown(context, run.volume, planBackup(view, run.volume));
+  const backup = new VolumeBackup(run, plan, callNode, save);
   const { policy } = backup.plan;
   const confirmed = await runWithTimeout(
     clock,
     createBackupTimeLimit('backup', getBackupTimeout(policy), operationRun.signal),
     async (signal) => {
-      if (!getBackupMethod(policy).freezesTasks) await runPasses(operationRun, backup, signal);
+      if (!backup.usesFreeze) await runPasses(operationRun, backup, signal);
       else if ((await runFreezeRound(backup, callNode, signal)) === 'unchanged') return undefined;
       operationRun.report({ step: 'removing old backups' });
       // Ends the hold, by a write to the cluster store. The write fails if another copy of the volume has become the

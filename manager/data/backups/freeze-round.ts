@@ -1,13 +1,14 @@
 /** Brings the private copies of volumes with the method `freeze` to one moment. `VolumeBackup` then stores them. */
 import { must } from '../../../lib/assert.js';
 import { sleep, type Millis } from '../../../lib/clock.js';
-import { hasCode, swarmError } from '../../../lib/errors.js';
+import { hasCode, SwarmError, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { mapConcurrently } from '../../../lib/map-concurrently.js';
 import { formatMillis } from '../../../lib/units.js';
 import { findQuorumGroup } from '../../../model/disruption/members.js';
 import { isBuiltIn } from '../../../model/volume/built-in.js';
 import type { FreezeVolume } from '../../../model/volume/calls/freeze.js';
+import { VolumeCallError } from '../../../model/volume/calls/volume-error.js';
 import { writesToRecord } from '../../../model/volume/host-folder.js';
 import type { Volume } from '../../../proto/types.js';
 import type { CallNode, NodeCallOptions } from '../../access/tunnels/node-calls.js';
@@ -30,17 +31,29 @@ export interface FreezeLimit {
   group?: string;
 }
 
-interface RoundContext extends Pick<SingleVolumeRun, 'view' | 'clock' | 'signal'> {
+export interface RoundContext extends Pick<SingleVolumeRun, 'view' | 'clock' | 'signal'> {
   callNode: CallNode;
 }
 
 type MomentAction = (signal: AbortSignal) => Promise<void>;
-type RefusalHandler = (volume: Volume, error: unknown) => void;
+/** The round goes on without the volume, unless this throws. */
+type RefusalHandler = (volume: Volume, error: SwarmError) => void;
 type CopyEntry = readonly [volumeId: string, copy: CapturedCopy];
 
 /** Whether the error has only cost this round, so that the next one may well succeed. */
 export const isRoundGivenUp = (error: unknown): boolean =>
-  (['FREEZE_OVERTIME', 'FREEZE_MEMBER_OVERTIME', 'FREEZE_DISTURBED'] as const).some((code) => hasCode(error, code));
+  (['FREEZE_OVERTIME', 'FREEZE_MEMBER_OVERTIME', 'FREEZE_DISTURBED'] as const).some((code) => hasCode(error, code)) ||
+  (error instanceof SwarmError && error.code === 'STACK_OPERATION_FAILED' && isRoundGivenUp(error.cause));
+
+/** A node's failure, with the volumes that have caused it. */
+class RoundFailure extends SwarmError {
+  readonly volumes: readonly Volume[];
+
+  constructor(volumes: readonly Volume[], cause: SwarmError) {
+    super(cause.code, cause.message, { cause });
+    this.volumes = volumes;
+  }
+}
 
 /** Returns the limit for volumes that one node freezes together. Even a single frozen member can start an election. */
 export function computeFreezeLimit(view: StoreView, volumes: readonly Volume[], maxFreeze: Millis): FreezeLimit {
@@ -67,35 +80,54 @@ export interface CaptureOptions {
 export class FreezeRound {
   readonly #context: RoundContext;
   readonly #maxFreeze: Millis;
+  readonly #onRefusal: RefusalHandler | undefined;
   #volumes: readonly Volume[];
   /** Set if the last refresh has found all volumes equal to their private copies. */
   #unchangedCopies: Map<string, CapturedCopy> | undefined;
 
-  constructor(context: RoundContext, volumes: readonly Volume[], maxFreeze: Millis) {
+  constructor(context: RoundContext, volumes: readonly Volume[], maxFreeze: Millis, onRefusal?: RefusalHandler) {
     this.#context = context;
     this.#volumes = volumes;
     this.#maxFreeze = maxFreeze;
+    this.#onRefusal = onRefusal;
   }
 
   get isEmpty(): boolean {
     return this.#volumes.length === 0;
   }
 
-  /**
-   * Updates the private copies while the tasks run, so that little is left for the freeze. If that fails for a volume,
-   * and `onRefusal` returns, the round goes on without it.
-   */
-  prepare(onRefusal?: RefusalHandler): Promise<void> {
-    return this.#repeatIfDisturbed(limits.freeze_retry_ms, () => this.#refresh(onRefusal));
+  /** Updates the private copies while the tasks run, so that little is left for the freeze. */
+  prepare(): Promise<void> {
+    return this.#runStep(limits.freeze_retry_ms, () => this.#refresh());
   }
 
-  /** Returns the copies by volume id, and freezes the writers unless all volumes are unchanged. Call `prepare` first. */
+  /**
+   * Returns the copies by volume id, without those that were refused. Freezes the writers unless all volumes are
+   * unchanged. Call `prepare` first.
+   */
   capture({ atMoment, isInHold = false }: CaptureOptions = {}): Promise<Map<string, CapturedCopy>> {
     // A wait would prolong the stop. One attempt at once still costs less than a second stop.
-    return this.#repeatIfDisturbed(isInHold ? [0] : limits.freeze_retry_ms, async (isRepeat) => {
+    return this.#runStep(isInHold ? [0] : limits.freeze_retry_ms, async (isRepeat) => {
       if (isRepeat) await this.#refresh();
       return this.#captureOnce(atMoment);
     });
+  }
+
+  /** Repeats the step without the volumes that have made it fail. */
+  async #runStep<Result>(delays: readonly Millis[], step: (isRepeat: boolean) => Promise<Result>): Promise<Result> {
+    for (let attempt = 0; ; attempt++) {
+      try {
+        return await this.#repeatIfDisturbed(delays, (isRepeat) => step(isRepeat || attempt > 0));
+      } catch (error) {
+        this.#leaveOut(error);
+      }
+    }
+  }
+
+  #leaveOut(error: unknown): void {
+    if (!this.#onRefusal || !(error instanceof RoundFailure)) throw error;
+    for (const volume of error.volumes) this.#onRefusal(volume, error);
+    this.#volumes = this.#volumes.filter((volume) => !error.volumes.includes(volume));
   }
 
   async #repeatIfDisturbed<Result>(
@@ -114,19 +146,18 @@ export class FreezeRound {
   }
 
   /** A volume that is found unchanged was so at `moment`, which must follow the last change of its private copy. */
-  async #refresh(onRefusal?: RefusalHandler, moment = this.#context.clock.now()): Promise<void> {
+  async #refresh(moment = this.#context.clock.now()): Promise<void> {
     const { callNode, signal } = this.#context;
     const unchanged = new Map<string, CapturedCopy>();
     await mapConcurrently(this.#volumes, limits.set_copies_max, async (volume) => {
       try {
-        const { unchanged: id } = await this.#callWithLimit(volume.node_id, (maxFreeze) =>
-          callNode(volume.node_id, 'freeze-refresh', { volume: toFreezeVolume(volume), maxFreeze }, { signal }),
+        const { unchanged: id } = await this.#callAbout([volume], (nodeId, maxFreeze) =>
+          callNode(nodeId, 'freeze-refresh', { volume: toFreezeVolume(volume), maxFreeze }, { signal }),
         );
         if (id !== undefined) unchanged.set(volume.id, { id, moment, pause: 0 });
       } catch (error) {
-        if (!onRefusal || isRoundGivenUp(error)) throw error;
-        onRefusal(volume, error);
-        this.#volumes = this.#volumes.filter((other) => other !== volume);
+        if (hasCode(error, 'FREEZE_DISTURBED')) throw error;
+        this.#leaveOut(error);
       }
     });
     this.#unchangedCopies = unchanged.size === this.#volumes.length ? unchanged : undefined;
@@ -137,7 +168,7 @@ export class FreezeRound {
       // Databases are replayed up to the time of `atMoment`, so a later moment would promise commits that they lack.
       const moment = this.#context.clock.now();
       await atMoment(this.#context.signal);
-      await this.#refresh(undefined, moment);
+      await this.#refresh(moment);
     }
     return this.#unchangedCopies ?? new Map((await this.#freeze(atMoment)).flat());
   }
@@ -147,8 +178,8 @@ export class FreezeRound {
     const moment = clock.now();
     const volumesByNode = Map.groupBy(this.#volumes, ({ node_id }) => node_id);
     const coordinated = volumesByNode.size > 1 || atMoment !== undefined;
-    const calls = [...volumesByNode].map(([nodeId, volumes]) => async (options: NodeCallOptions) => {
-      const { copies, pause } = await this.#callWithLimit(nodeId, (maxFreeze) =>
+    const calls = [...volumesByNode.values()].map((volumes) => async (options: NodeCallOptions) => {
+      const { copies, pause } = await this.#callAbout(volumes, (nodeId, maxFreeze) =>
         callNode(nodeId, 'freeze-copy', { volumes: volumes.map(toFreezeVolume), maxFreeze, coordinated }, options),
       );
       return volumes.map(({ id }, index): CopyEntry => [id, { id: must(copies[index], 'a copy').id, moment, pause }]);
@@ -158,21 +189,34 @@ export class FreezeRound {
       : Promise.all(calls.map((call) => call({ signal })));
   }
 
-  /** Replaces the node's advice to raise `max_freeze` where that would not help. */
-  async #callWithLimit<Result>(nodeId: string, call: (maxFreeze: Millis) => Promise<Result>): Promise<Result> {
-    const volumes = this.#volumes.filter(({ node_id }) => node_id === nodeId);
-    const { duration, group } = computeFreezeLimit(this.#context.view, volumes, this.#maxFreeze);
+  /**
+   * Calls the node of the volumes, and finds those at fault if it fails. Replaces the node's advice to raise
+   * `max_freeze` where that would not help.
+   */
+  async #callAbout<Result>(
+    volumes: readonly Volume[],
+    call: (nodeId: string, maxFreeze: Millis) => Promise<Result>,
+  ): Promise<Result> {
+    const { node_id: nodeId } = must(volumes[0], 'a volume');
+    const onNode = this.#volumes.filter(({ node_id }) => node_id === nodeId);
+    const { duration, group } = computeFreezeLimit(this.#context.view, onNode, this.#maxFreeze);
     try {
-      return await call(duration);
+      return await call(nodeId, duration);
     } catch (error) {
-      if (group === undefined || !(hasCode(error, 'FREEZE_OVERTIME') || hasCode(error, 'FREEZE_TOO_LARGE')))
-        throw error;
-      throw swarmError('FREEZE_MEMBER_OVERTIME', { group, limit: formatMillis(duration) }, { cause: error });
+      if (this.#context.signal.aborted || !(error instanceof SwarmError)) throw error;
+      const named = volumes.filter(({ name }) => error instanceof VolumeCallError && name === error.volume);
+      const isTooSlow = error.code === 'FREEZE_OVERTIME' || error.code === 'FREEZE_TOO_LARGE';
+      throw new RoundFailure(
+        named.length > 0 ? named : volumes,
+        group !== undefined && isTooSlow
+          ? swarmError('FREEZE_MEMBER_OVERTIME', { group, limit: formatMillis(duration) }, { cause: error })
+          : error,
+      );
     }
   }
 }
 
-const toFreezeVolume = ({ policy, name, mark, host_folder }: Volume): FreezeVolume => ({
+export const toFreezeVolume = ({ policy, name, mark, host_folder }: Volume): FreezeVolume => ({
   ...(host_folder && { folder: host_folder.path }),
   ...(isBuiltIn(policy.backup) && { isBudgeted: true }),
   name,

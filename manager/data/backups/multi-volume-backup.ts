@@ -8,6 +8,7 @@
  */
 import { must } from '../../../lib/assert.js';
 import { formatRfc3339, type Millis } from '../../../lib/clock.js';
+import { SwarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import type { RetainedBackupSets, StoredBackup } from '../../../model/volume/calls/backup.js';
 import { getSharedMaxFreeze } from '../../../model/volume/methods/freeze.js';
@@ -18,7 +19,8 @@ import type { HoldGate, VolumeOperationRun } from '../volumes/run.js';
 import { waitForArchivedWal } from './archive/flush.js';
 import { prepareBackup } from './backup-barrier.js';
 import { canBackUp, checkStoppable, getMaxPause, planBackup, withBackupSetPolicy } from './backup-plan.js';
-import { FreezeRound, type CapturedCopy } from './freeze-round.js';
+import { planBaseBackupIfOutgrown } from './built-in/outgrown.js';
+import { FreezeRound, type CapturedCopy, type RoundContext } from './freeze-round.js';
 import { getMethodDriver } from './methods.js';
 import { PartFailures, withVolumeContext } from './part-failures.js';
 import { saveMemory, withSaveResult, type MemorySave } from './save-memory.js';
@@ -58,6 +60,7 @@ export class MultiVolumeBackup {
   readonly failures: PartFailures;
   readonly #run: VolumeOperationRun;
   readonly #options: MultiVolumeBackupOptions;
+  readonly #context: RoundContext;
   /** The private copies of the volumes with the method `freeze`, by volume id. */
   #copies = new Map<string, CapturedCopy>();
   /** For each database, the moment by the clock of the database's node, since that clock timestamps its commits. */
@@ -70,12 +73,13 @@ export class MultiVolumeBackup {
   constructor(run: VolumeOperationRun, options: MultiVolumeBackupOptions) {
     this.#run = run;
     this.#options = options;
+    this.#context = { view: run.view, clock: run.clock, callNode: options.callNode, signal: options.signal };
     this.failures = new PartFailures(run);
   }
 
   /**
-   * Takes database dumps before the moment, and copies volumes with the method `live` (without stopping their tasks)
-   * after it. So every file that a database row refers to is stored, although these two methods stop nothing.
+   * Takes dumps and base backups before the moment, and copies volumes with the method `live` (without stopping their
+   * tasks) after it. So every file that a database row refers to is stored, although these methods stop nothing.
    */
   async execute(): Promise<BackupPart[]> {
     const [run, { signal }] = [this.#run, this.#options];
@@ -87,11 +91,12 @@ export class MultiVolumeBackup {
     const runFirstPass = (backup: VolumeBackup): Promise<void> => this.#runFirstPass(backup);
     const firstBackups = await this.#beginParts('storing the volumes while their tasks run', others, runFirstPass);
     const located = await this.#beginParts('updating the private copies', frozen, (backup) =>
-      backup.checkDataLocation(signal),
+      backup.usesFreeze ? backup.checkDataLocation(signal) : backup.runFirstPass(signal),
     );
-    const round = await this.#beginFreezeRound(located);
-    const frozenBackups = located.filter((backup) => !this.failures.has(backup.run.volume));
+    firstBackups.push(...located.filter(({ usesFreeze }) => !usesFreeze));
+    const round = await this.#beginFreezeRound(located.filter(({ usesFreeze }) => usesFreeze));
     const capturedAt = await this.#captureMoment(firstBackups, round);
+    const frozenBackups = located.filter(({ run }) => this.#copies.has(run.volume.id));
     if (await this.#isUnchanged(frozenBackups))
       return this.#keepLastBackups(frozenBackups, formatCompleteTime(capturedAt, frozenBackups));
     const liveBackups = await this.#beginParts('storing the live files', live, runFirstPass);
@@ -102,9 +107,8 @@ export class MultiVolumeBackup {
 
   /** Comes first, since it decides which volumes need a stop. */
   async #saveMemory(): Promise<void> {
-    const [{ view, clock, volumes }, { callNode, signal }] = [this.#run, this.#options];
-    for (const volume of volumes) {
-      const save = saveMemory({ view, clock, callNode, signal }, this.#getLatestRecord(volume));
+    for (const volume of this.#run.volumes) {
+      const save = saveMemory(this.#context, this.#getLatestRecord(volume));
       this.#saves.set(volume.id, await withVolumeContext(volume, save));
     }
   }
@@ -121,8 +125,8 @@ export class MultiVolumeBackup {
       // After a pause or a leader change, the volume's task or node may need a moment to become ready.
       await run.waitUntil(() => canBackUp(run.view, this.#getLatestRecord(each)), limits.archive_patience_ms);
       const volume = this.#getLatestRecord(each);
-      const [plan, save] = [planBackup(run.view, volume), this.#saves.get(volume.id)];
-      const backup = new VolumeBackup(run.forVolume(volume), plan, this.#options.callNode, save);
+      const plan = await planBaseBackupIfOutgrown(this.#context, volume, planBackup(run.view, volume));
+      const backup = new VolumeBackup(run.forVolume(volume), plan, this.#options.callNode, this.#saves.get(volume.id));
       await begin(backup);
       run.finishPart(volume);
       return backup;
@@ -138,13 +142,17 @@ export class MultiVolumeBackup {
 
   async #beginFreezeRound(backups: readonly VolumeBackup[]): Promise<FreezeRound | undefined> {
     if (backups.length === 0) return undefined;
-    const [{ view, clock }, { callNode, signal }] = [this.#run, this.#options];
     const round = new FreezeRound(
-      { view, clock, callNode, signal },
+      this.#context,
       backups.map(({ run }) => run.volume),
       getSharedMaxFreeze(backups.map(({ plan }) => plan.policy)),
+      (volume, error) => {
+        const obstacle = backups.find(({ run }) => run.volume === volume)?.plan.baseBackupObstacle;
+        const note = obstacle === undefined ? '' : `. A base backup is impossible too: ${obstacle}`;
+        this.failures.add(volume, new SwarmError(error.code, error.message + note, { cause: error }));
+      },
     );
-    await round.prepare((volume, error) => this.failures.add(volume, error));
+    await round.prepare();
     return round.isEmpty ? undefined : round;
   }
 
@@ -232,7 +240,7 @@ export class MultiVolumeBackup {
    * the volume's former one. With `accept`, the user has allowed both.
    */
   async #confirmParts(backups: readonly VolumeBackup[], moment: string): Promise<BackupPart[]> {
-    const [{ view, clock }, { callNode, signal, keptSets }] = [this.#run, this.#options];
+    const { signal, keptSets } = this.#options;
     this.#run.report({ step: 'confirming the backups' });
     const confirmations = new Map(
       await this.failures.mapBackups(backups, async (backup) => [
@@ -249,8 +257,7 @@ export class MultiVolumeBackup {
       const confirmed = getConfirmed(backup);
       const { base, snapshot, bytes } = confirmed;
       const at = this.#replayUntil.get(backup) ?? '';
-      if (base)
-        await waitForArchivedWal({ view, clock, callNode, signal }, volume, backup.plan.repository, { base, at });
+      if (base) await waitForArchivedWal(this.#context, volume, backup.plan.repository, { base, at });
       const suspect = confirmed.suspect ?? (!operation.accept && Boolean(volume.backup_status.archive?.replaced_at));
       const base_set = this.#continuedBases.get(backup)?.set?.id ?? '';
       const result = {

@@ -4,7 +4,7 @@ import { limits } from '../../../lib/limits.js';
 import { mapConcurrently } from '../../../lib/map-concurrently.js';
 import type { Volume } from '../../../proto/types.js';
 import type { VolumeOperationRun } from '../volumes/run.js';
-import { findSkipReason, type SkipReason } from './built-in/skips.js';
+import { findSkipReason, keepsFailingToFreeze, type SkipReason } from './built-in/skips.js';
 import type { VolumeBackup } from './volume-backup.js';
 
 /**
@@ -21,6 +21,7 @@ const VOLUME_FAULTS = [
   'FREEZE_UNSUPPORTED',
   'FREEZE_TOO_LARGE',
   'FREEZE_NO_SPACE',
+  'FREEZE_COPY_FAILED',
   'REPOSITORY_MISSING',
   'REPOSITORY_PASSWORD',
   'REPOSITORY_LOCKED',
@@ -69,7 +70,9 @@ export class PartFailures {
     const skip = findSkipReason(volume, error);
     if (skip) this.skips.set(volume.id, skip);
     const isVolumeFault =
-      skip !== undefined || (error instanceof SwarmError && VOLUME_FAULTS.some((code) => error.code === code));
+      skip !== undefined ||
+      keepsFailingToFreeze(volume, error) ||
+      (error instanceof SwarmError && VOLUME_FAULTS.some((code) => error.code === code));
     if (!isVolumeFault || this.reasons.size + 1 >= volumes.length) throw addVolumeContext(volume, error);
     // A backup set reports the reasons of all its volumes together.
     this.reasons.set(volume.id, getErrorMessage(operation.stack === '' ? error : addVolumeContext(volume, error)));

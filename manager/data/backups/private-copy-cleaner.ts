@@ -9,7 +9,7 @@ import type { Millis } from '../../../lib/clock.js';
 import { getErrorMessage, SwarmError } from '../../../lib/errors.js';
 import { isBeingBackedUp } from '../../../model/volume/activity.js';
 import { isBuiltIn } from '../../../model/volume/built-in.js';
-import { getBackupMethod } from '../../../model/volume/methods/table.js';
+import { isFrozenForBackups } from '../../../model/volume/methods/freeze.js';
 import type { Node, Volume } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
@@ -23,9 +23,10 @@ function needsPrivateCopy(volume: Volume): boolean {
   const { policy, in_use, backup_status: status } = volume;
   // Default backups keep no copy of data that nobody has written, or that they skip.
   const isCopied = !isBuiltIn(policy.backup) || (status.repository !== '' && !status.skip);
-  return (
-    Boolean(getBackupMethod(policy.backup ?? {}).freezesTasks) && ((in_use && isCopied) || isBeingBackedUp(volume))
-  );
+  // A database with base backups is frozen again while it is stopped.
+  return isBeingBackedUp(volume)
+    ? policy.backup?.method === 'freeze'
+    : isFrozenForBackups(volume) && in_use && isCopied;
 }
 
 const canBeCleaned = (node: Node): boolean => node.status.state === 'ready';

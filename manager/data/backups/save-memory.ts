@@ -6,6 +6,7 @@
 import type { Millis } from '../../../lib/clock.js';
 import { isRunningOrWaitingForPort } from '../../../model/task/readiness.js';
 import { isBuiltIn } from '../../../model/volume/built-in.js';
+import type { NodeCallResult } from '../../../model/volume/calls/calls.js';
 import { listRecordMounts } from '../../../model/volume/host-folder.js';
 import { findUnsavedProgram, type MemoryStoreProgram } from '../../../model/volume/write-gaps.js';
 import type { Task, Volume } from '../../../proto/types.js';
@@ -22,7 +23,7 @@ export interface MemorySave {
   savedAt?: Millis;
   /** Tells the user why the tasks must stop. */
   stopReason?: string;
-  /** A program has not saved, and a default backup stops no task for that. */
+  /** A program has not saved, and no task is stopped for that: it never saves, or this is a default backup. */
   isUnsaved?: boolean;
 }
 
@@ -36,8 +37,8 @@ export async function saveMemory(context: SaveContext, volume: Volume): Promise<
   if (writers.length === 0) return {};
   const savedAt = clock.now();
   for (const { task, program } of writers) {
-    const obstacle = await requestSave(context, volume, task, program);
-    if (obstacle !== '' && isBuiltIn(volume.policy.backup)) return { isUnsaved: true };
+    const { obstacle, neverSaves } = await requestSave(context, volume, task, program);
+    if (neverSaves || (obstacle !== '' && isBuiltIn(volume.policy.backup))) return { isUnsaved: true };
     if (obstacle !== '')
       return { stopReason: `${task.service_name} was stopped so that ${program.name} saves its memory: ${obstacle}` };
   }
@@ -63,18 +64,16 @@ function listUnsavedWriters(view: StoreView, volume: Volume): { task: Task; prog
     });
 }
 
-/** Returns why the program has not saved, or "". */
 async function requestSave(
   { view, callNode, signal }: SaveContext,
   { name }: Volume,
   task: Task,
   { isRedis }: MemoryStoreProgram,
-): Promise<string> {
-  if (!isRedis) return 'it cannot be asked to';
+): Promise<NodeCallResult<'backup-save-memory'>> {
+  if (!isRedis) return { obstacle: 'it cannot be asked to' };
   // A backup of that node's volume fails anyway, or waits for the node. It must not then go without the memory.
-  if (!isNodeUp(view, task.node_id)) return 'its node was not ready';
+  if (!isNodeUp(view, task.node_id)) return { obstacle: 'its node was not ready' };
   const denial = explainVolumeCopyDenial(view, name);
-  if (denial) return `a request would run a command in its container, but ${denial}`;
-  return (await callNode(task.node_id, 'backup-save-memory', { containerId: getTaskContainerId(task) }, { signal }))
-    .obstacle;
+  if (denial) return { obstacle: `a request would run a command in its container, but ${denial}` };
+  return callNode(task.node_id, 'backup-save-memory', { containerId: getTaskContainerId(task) }, { signal });
 }

@@ -2,14 +2,14 @@
  * The procedure that backs up the volumes of a stack for a "backup set", as the stack file's key `x-backup` configures
  * it. A volume that is left out ends its operation as failed, while those of the others succeed.
  */
-import { getErrorMessage, swarmError } from '../../../lib/errors.js';
+import { swarmError } from '../../../lib/errors.js';
 import { runWithTimeout } from '../../../lib/timeout.js';
 import { findStackBackupPolicy } from '../../../model/stack/backup.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { withOperationResult } from '../../rules/volumes/operation.js';
 import type { ProcedureResult, VolumeProcedure, VolumeOperationRun } from '../volumes/run.js';
 import { getBackupTimeout } from './backup-plan.js';
-import { isNeverFrozenInTime, withSkip } from './built-in/skips.js';
+import { withSkip } from './built-in/skips.js';
 import { isRoundGivenUp } from './freeze-round.js';
 import { MultiVolumeBackup, type MultiVolumeBackupOptions } from './multi-volume-backup.js';
 import { withResticPool } from './pool.js';
@@ -47,14 +47,7 @@ async function backUpSetVolumes(
     baseSets: stackOperation.precedes_upgrade ? stackOperation.kept_sets : undefined,
     mayKeep: previous === '' ? undefined : ({ set }) => set?.id === previous,
   });
-  const parts = await backup.execute().catch(async (error: unknown) => {
-    if (isRoundGivenUp(error))
-      for (const { id: volumeId } of run.volumes.filter(isNeverFrozenInTime))
-        backup.failures.skips.set(volumeId, { cause: 'not_frozen', message: getErrorMessage(error) });
-    await recordSkips(run, backup);
-    throw error;
-  });
-  await recordSkips(run, backup);
+  const parts = await backup.execute().finally(() => recordSkips(run, backup));
   const isStored = parts.some(({ confirmed }) => confirmed);
   return {
     isStored,

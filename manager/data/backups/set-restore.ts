@@ -11,6 +11,7 @@ import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { mapConcurrently } from '../../../lib/map-concurrently.js';
 import { formatStagingVolumeName } from '../../../model/volume/calls/staging.js';
+import { formatRecordName } from '../../../model/volume/host-folder.js';
 import { createStoreDraft } from '../../store/draft.js';
 import type {
   ProcedureResult,
@@ -30,7 +31,7 @@ import {
   withRestoredData,
   type StagedData,
 } from './restore.js';
-import { discardStagingVolume, stageBackupInPool, type StageOptions } from './stage.js';
+import { describeEmptiedTables, discardStagingVolume, stageBackupInPool, type StageOptions } from './stage.js';
 
 export const createSetRestoreProcedure = (options: StageOptions): VolumeProcedure => ({
   run: (run) => restoreBackupSet(run, options),
@@ -47,7 +48,7 @@ async function restoreBackupSet(run: VolumeOperationRun, options: StageOptions):
   const stagedParts = await withResticPool({ ...options, clock }, operation.id, (pooled) =>
     mapConcurrently(createSingleVolumeRuns(run), limits.set_copies_max, async (part) => {
       if (operation.attempts > 1) await discardStagingVolume(part, options, signal);
-      const staging: Promise<StagedData> = part.operation.backup?.target
+      const staging: Promise<StagedData & { hasEmptiedTables?: boolean }> = part.operation.backup?.target
         ? stageBackupInPool(part, pooled)
         : stageEmptyVolume(part, options);
       const staged = await withVolumeContext(part.volume, staging);
@@ -76,8 +77,12 @@ async function restoreBackupSet(run: VolumeOperationRun, options: StageOptions):
   const backupSetId = view.stackBackups.get(operation.stack)?.operation?.set.id ?? '';
   const oldDataNote =
     oldLocations.length > 0 ? `. The old data stays in ${oldLocations.join(', ')} until you remove it` : '';
+  const emptied = stagedParts.flatMap(({ part, staged }) =>
+    staged.hasEmptiedTables ? formatRecordName(part.volume) : [],
+  );
+  const tablesNote = emptied.length > 0 ? `. ${describeEmptiedTables(emptied.join(', '))}` : '';
   return {
-    message: `restored from the backup set ${backupSetId}${oldDataNote}`,
+    message: `restored from the backup set ${backupSetId}${tablesNote}${oldDataNote}`,
     change: (volume, view) => must(changes.get(volume.id), 'the result of a volume')(volume, view),
   };
 }

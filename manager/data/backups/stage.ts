@@ -46,6 +46,7 @@ export interface StagedBackup extends FoundBackup, ReplayCompleteness {
   replayed: WalReplayResult | undefined;
   /** What the check of a restore test has reported. */
   checked: string | undefined;
+  hasEmptiedTables: boolean;
 }
 
 const FILES_RESTORE = { step: 'restoring the files' };
@@ -78,7 +79,8 @@ export function stageBackupInPool(
       operationRun.report({ phase: 'searching', step: 'looking for the backup' });
       const found = await searchBackup({ view, callNode, clock, signal }, volume, restore);
       const { repository, backup, log } = found;
-      const { step, loaderOf } = RESTORE_BY_KIND[backup.kind];
+      // The service itself recovers a base backup that has no archive.
+      const { step, loaderOf } = RESTORE_BY_KIND[backup.kind === 'base' && !backup.base ? 'files' : backup.kind];
       const loader = loaderOf?.({ view, now: clock.now(), newId: () => generateId(random) }, volume, restore);
       const staging = formatStagingVolumeName(volume.name, operation);
       operationRun.report({ step });
@@ -92,7 +94,11 @@ export function stageBackupInPool(
         ...(log && { replay: log.replay }),
         ...(operation.kind === 'test' && { test: { query: volume.policy.backup?.test_query ?? '' } }),
       };
-      const { replayed, checked } = await callNode(restore.node_id, 'backup-restore', request, {
+      const {
+        replayed,
+        checked,
+        hasEmptiedTables = false,
+      } = await callNode(restore.node_id, 'backup-restore', request, {
         signal,
         onProgress: createProgressListener(operationRun),
       });
@@ -107,6 +113,7 @@ export function stageBackupInPool(
         staging,
         replayed,
         checked,
+        hasEmptiedTables,
         choice: toRepeatableChoice(found, restore.backup),
       };
     },
@@ -171,6 +178,9 @@ export function describeStagedBackup({ backup, log, moment }: StagedBackup, now:
   return `${name} of ${truncateToSecond(moment)} (${ms < 2 * MINUTE ? 'about a minute' : formatSpan(ms)} old)`;
 }
 
+export const describeEmptiedTables = (volumes: string): string =>
+  `The unlogged tables of PostgreSQL in ${volumes} are empty, as after a crash`;
+
 /**
  * Returns sentences about what the restored data may lack. `at` is the requested time, or "" for the latest data.
  * `passedOver` is a later backup that was skipped because it is suspect. `log.leftAt` is when the database began a new
@@ -191,5 +201,6 @@ export function listRestoreCaveats(staged: StagedBackup, at: string): string[] {
       `What was committed since ${truncateToSecond(log.leftAt)} is missing: it had no base backup yet`,
     log?.unflushed,
     replayed?.warning,
+    staged.hasEmptiedTables && describeEmptiedTables('it'),
   ].flatMap((sentence) => sentence || []);
 }

@@ -87,7 +87,15 @@ export class VolumeBackup {
 
   /** The backup may lack writes from this time on, however late its files are read. Infinity: it has no such time. */
   get fixedAt(): Millis {
-    return this.plan.pass.source.kind === 'dump' ? this.#startedAt : this.#savedAt;
+    return this.plan.pass.source.kind === 'dump' || this.#isBaseWithoutArchive ? this.#startedAt : this.#savedAt;
+  }
+
+  get usesFreeze(): boolean {
+    return this.plan.policy.method === 'freeze' && !this.#isBaseWithoutArchive;
+  }
+
+  get #isBaseWithoutArchive(): boolean {
+    return this.plan.pass.source.kind === 'base' && !getMethodDriver(this.plan.policy).archiver;
   }
 
   /**
@@ -156,7 +164,8 @@ export class VolumeBackup {
     const { run } = this;
     const { policy, repository } = this.plan;
     const create = isNewRepository(run.volume.backup_status, repository);
-    const { backups } = await this.#storeSnapshot(getMethodDriver(policy).step, { ...pass, create }, signal);
+    const { step } = getMethodDriver(this.#isBaseWithoutArchive ? { method: 'postgres' } : policy);
+    const { backups } = await this.#storeSnapshot(step, { ...pass, create }, signal);
     if (create)
       await run.update((volume) => withBackupStatus(volume, withRepository(volume.backup_status, repository)));
     // `confirm` compares the new backup's size with these earlier backups. They are read from the repository, because
@@ -215,7 +224,11 @@ export class VolumeBackup {
         };
     const last_freeze = millisToNanos(Math.ceil(pause)) || status.last_freeze;
     const next = withBaseBackup(
-      withBackupStatus(volume, { ...this.#withUnsavedTime(status), last_freeze }),
+      withBackupStatus(volume, {
+        ...this.#withUnsavedTime(status),
+        last_freeze,
+        has_base_backups: this.#isBaseWithoutArchive,
+      }),
       backup.base,
     );
     return this.run.operation.accept ? withDatabaseAccepted(next) : next;

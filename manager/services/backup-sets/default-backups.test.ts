@@ -232,7 +232,7 @@ test('a volume that cannot be frozen is skipped with its reason, and tried ever 
   await world.pass(6 * HOUR);
   assert.deepEqual(
     [world.status('shop_b').skip?.cause, world.copies().h2?.at(-1), world.problems()],
-    ['not_frozen', 'first', []],
+    ['not_frozen', 'first', ['failed']],
   );
   assert.match(world.status('shop_b').skip?.message ?? '', /cgroups of its own/);
   assert.ok(attempts >= 3 && attempts <= 7, `${attempts} attempts`);
@@ -254,7 +254,7 @@ test('a stack with a skipped volume stores no set while nothing changes', async 
   await world.pass(MINUTE);
   const stores = countCalls(world, 'backup-store');
   await world.pass(HOUR);
-  assert.deepEqual([countCalls(world, 'backup-store'), world.problems()], [stores, []]);
+  assert.deepEqual([countCalls(world, 'backup-store'), world.problems()], [stores, ['failed']]);
   await world.turns('second');
   assert.deepEqual([countCalls(world, 'backup-store'), world.copies().h2?.at(-1)], [stores + 2, 'second']);
 });
@@ -266,11 +266,11 @@ test('writers whose freeze keeps running out are soon left alone', async () => {
   };
   await world.write('first');
   await world.pass(6 * HOUR);
-  assert.deepEqual([world.status().skip?.cause, world.problems()], ['not_frozen', []]);
+  assert.deepEqual([world.status().skip?.cause, world.problems()], ['not_frozen', ['failed']]);
   assert.ok(countCalls(world, 'freeze-copy') <= 10, `${countCalls(world, 'freeze-copy')} freezes`);
 });
 
-test("without restic's image nothing is frozen, and nothing counts as failed", async () => {
+test("without restic's image nothing is frozen, and only the skip raises an alert", async () => {
   const world = await DefaultWorld.open();
   world.nodes.before = (_name, request) => {
     if ('repository' in request) throw swarmError('RESTIC_IMAGE', { detail: 'no route to the registry' });
@@ -280,7 +280,7 @@ test("without restic's image nothing is frozen, and nothing counts as failed", a
   await world.pass(6 * HOUR);
   assert.deepEqual(
     [world.status().skip?.cause, countCalls(world, 'freeze-refresh'), world.problems()],
-    ['no_image', 0, []],
+    ['no_image', 0, ['failed']],
   );
   assertEvery(world.sets.record().history, ({ state }) => state === 'cancelled');
   assert.ok(countCalls(world, 'backup-list') <= 7);

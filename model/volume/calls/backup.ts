@@ -76,8 +76,11 @@ export type BackupSource =
   | { kind: 'files'; volume: string; atRest: boolean; mark?: string; frozenCopy?: string; folder?: string | undefined }
   /** The output of a command, which must print something and exit with 0. */
   | ({ kind: 'dump' } & ContainerExecRequest)
-  /** Like `dump`, for a command that prints a base backup. `input` may be secret. */
-  | ({ kind: 'base'; base: Omit<BaseBackup, 'ended'>; input?: string } & ContainerExecRequest)
+  /**
+   * Like `dump`, for a command that prints a base backup. `input` may be secret. Without an archive, `base` has only the
+   * path of the data folder in the volume.
+   */
+  | ({ kind: 'base'; base: Omit<BaseBackup, 'ended'> | { path: string }; input?: string } & ContainerExecRequest)
   /** A backup of the managers' state, which is sent as the call's upload. */
   | { kind: 'upload' }
   /** The archive of a stack's backup set, which is sent as the call's upload. */
@@ -115,8 +118,10 @@ export interface StoredBackup {
   generation: number;
   /** The backup was empty or had shrunk, so it does not count as a good backup. */
   suspect?: true;
-  /** Only set if `kind` is `base`. */
+  /** Only set for a base backup with an archive. */
   base?: BaseBackup;
+  /** For one without: the path of the data folder in the volume. */
+  dataPath?: string;
   set?: BackupSetTags;
 }
 
@@ -273,8 +278,11 @@ export interface BackupCalls {
     request: PooledRequest & { repository: ResticRepository; snapshot: string; path: string };
     result: object;
   };
-  /** Asks the Redis in a task's container to save, and waits for it. `obstacle` is why it has not saved, or "". */
-  'backup-save-memory': { request: { containerId: string }; result: { obstacle: string } };
+  /**
+   * Asks the Redis in a task's container to save, and waits for it. `obstacle` is why it could not, or "". With
+   * `neverSaves`, its own settings say that it must not.
+   */
+  'backup-save-memory': { request: { containerId: string }; result: { obstacle: string; neverSaves?: true } };
   /**
    * Removes the containers of a pool, and returns when none mounts a volume any more. With `keepsOne`, the pool will
    * get further calls, and must be closed again.
@@ -299,8 +307,9 @@ export interface BackupCalls {
     result: object;
   };
   /**
-   * Fills a new staging volume with a backup, verifies it, and syncs it to disk. After a failure, nothing is left. All
-   * kinds but `files` need `loader`. Without `replay`, a base backup is restored to the moment at which it finished.
+   * Fills a new staging volume with a backup, verifies it, and syncs it to disk. After a failure, nothing is left. A
+   * dump needs `loader`, and so does a base backup with an archive. Without `replay`, a base backup is restored to the
+   * moment at which it finished.
    */
   'backup-restore': {
     request: PooledRequest & {
@@ -316,8 +325,8 @@ export interface BackupCalls {
        */
       test?: { query: string };
     };
-    /** `checked` is a sentence about what a test has found in the data. */
-    result: { bytes: number; replayed?: WalReplayResult; checked?: string };
+    /** `checked` is a sentence about what a test has found in the data. `hasEmptiedTables`: it has unlogged tables. */
+    result: { bytes: number; replayed?: WalReplayResult; checked?: string; hasEmptiedTables?: boolean };
   };
 }
 

@@ -66,7 +66,8 @@ export interface CallLine {
   /** This many bytes of the call's download follow the line. */
   download?: number;
   result?: object;
-  error?: { code: string; message: string };
+  /** `volume` is set for a `VolumeCallError`. */
+  error?: { code: string; message: string; volume?: string };
 }
 
 export const CALLS_PATH = '/calls/';

@@ -46,6 +46,11 @@ export const FREEZE_SIGNALS = {
 
 export interface FreezeCalls {
   /**
+   * Returns the size of the files that have changed within the last `period`, which a freeze may have to read. That is
+   * 0 on a file system with reflinks. It copies nothing.
+   */
+  'freeze-measure': { request: { volume: FreezeVolume; period: Millis }; result: { bytes: number } };
+  /**
    * Updates a volume's private copy while its tasks run, or creates it. Throws FREEZE_TOO_LARGE if no freeze of
    * `maxFreeze` could complete the copy, FREEZE_NO_SPACE, FREEZE_UNSUPPORTED, BACKUP_VOLUME_MISSING or VOLUME_MISSING.
    */
@@ -58,6 +63,7 @@ export interface FreezeCalls {
    * Freezes all writers of the volumes together, completes the private copies, and thaws the writers. They are thawed
    * after `maxFreeze` at the latest, and the call then throws FREEZE_OVERTIME. Throws FREEZE_DISTURBED if a volume has
    * changed during the freeze, and the errors of `freeze-refresh`. After an error, no copy of this call can be stored.
+   * The error is a `VolumeCallError` if one volume has caused it.
    *
    * With `coordinated`, the node exchanges FREEZE_SIGNALS with the leader, so that the writers of several nodes are all
    * frozen at one instant.

@@ -8,6 +8,7 @@ import { limits } from '../../../lib/limits.js';
 import { formatDuration, formatMillis } from '../../../lib/units.js';
 import type { FreezeForecast } from '../../../proto/gen/swarm/v1/FreezeForecast.js';
 import type { BackupPolicy, Volume } from '../../../proto/types.js';
+import { isBuiltIn } from '../built-in.js';
 import type { BackupMethod } from './method.js';
 
 type FreezeSettings = Pick<BackupPolicy, 'max_freeze'>;
@@ -28,9 +29,16 @@ export function findFreezeProblem({ method, max_freeze, before, after }: BackupP
   return `"max_freeze" must be between ${formatMillis(min)} and ${formatMillis(max)}. For a longer pause, give the volume the method "stop"`;
 }
 
+/** Whether the volume's default backups are base backups, since its database has outgrown the freeze. */
+export const hasOutgrownFreeze = ({ policy, backup_status }: Volume): boolean =>
+  isBuiltIn(policy.backup) && backup_status.has_base_backups;
+
+export const isFrozenForBackups = (volume: Volume): boolean =>
+  volume.policy.backup?.method === 'freeze' && !hasOutgrownFreeze(volume);
+
 /** Returns 0 if none has been measured, or the volume has another method by now. */
-export const getLastFreeze = ({ policy, backup_status }: Volume): Nanos =>
-  policy.backup?.method === 'freeze' ? backup_status.last_freeze : 0;
+export const getLastFreeze = (volume: Volume): Nanos =>
+  isFrozenForBackups(volume) ? volume.backup_status.last_freeze : 0;
 
 export function describeFreezeForecast({ copy_bytes, expected_pause, max_pause }: FreezeForecast): string {
   const space = copy_bytes > 0 ? formatDockerBytes(copy_bytes) : "the data's size again";

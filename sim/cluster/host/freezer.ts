@@ -57,6 +57,7 @@ export class Freezer {
   }
 
   readonly calls = {
+    'freeze-measure': () => ({ bytes: BYTES }),
     'freeze-refresh': async ({ volume }, host, { work }) => {
       const { name } = volume;
       await work(...REFRESH_MS);

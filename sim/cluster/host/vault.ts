@@ -51,7 +51,8 @@ export class Vault {
       node,
       generation,
     };
-    if (source.kind === 'base') backup.base = { ...source.base, ended: formatRfc3339(this.#clock.now()) };
+    if (source.kind === 'base' && 'chain' in source.base)
+      backup.base = { ...source.base, ended: formatRfc3339(this.#clock.now()) };
     if (set) backup.set = set;
     this.#snapshots.set(snapshot, {
       ...payload,

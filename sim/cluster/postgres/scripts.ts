@@ -4,6 +4,7 @@ import {
   buildAdmitRoleScript,
   buildRemoveRoleScript,
   EXIT_NOT_READY,
+  LOCATE_DATA_SCRIPT,
   QUERY_SCRIPT,
 } from '../../../manager/data/backups/postgres/scripts.js';
 import {
@@ -40,8 +41,9 @@ export function programIn(servers: Servers, host: Host, id: string): Program {
 
 /** Throws for a script that the model does not know. */
 export function runScript(servers: Servers, host: Host, request: NodeCallRequest<'archive-command'>): Exit {
-  const program = programIn(servers, host, request.containerId);
   const [, , script = '', , ...args] = request.command;
+  if (script === LOCATE_DATA_SCRIPT) return { code: 1, output: 'the model has base backups only with an archive' };
+  const program = programIn(servers, host, request.containerId);
   if (program.role === 'standby' && script === PROMOTE_SCRIPT) return promote(servers, program, args);
   if (program.role === 'primary') {
     if (SESSIONS.includes(script)) return query(servers, program, request.input);

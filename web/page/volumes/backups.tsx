@@ -24,6 +24,7 @@ const METHOD_DESCRIPTIONS = {
   dump: 'The output of a command is stored.',
   live: 'The files are read while they change.',
   postgres: 'A PostgreSQL base backup, with WAL archiving.',
+  base: 'A PostgreSQL base backup, since the database has outgrown the freeze.',
 };
 
 /**
@@ -65,7 +66,7 @@ export function VolumeBackups({ volume }: { volume: VolumeDetail }) {
             ['Next', policy?.nextAt && <RelativeTime time={policy.nextAt} />],
             ['Schedule', !policy ? 'Off' : policy.schedule ? <code>{policy.schedule}</code> : unscheduled],
             ['Target', policy?.target],
-            ['Method', policy && METHOD_DESCRIPTIONS[policy.method]],
+            ['Method', policy && METHOD_DESCRIPTIONS[volume.hasOutgrownFreeze ? 'base' : policy.method]],
             ['Last freeze', volume.lastFreeze > 0 && `${volume.lastFreeze}\u00a0ms`],
             ['Given up', volume.givenUp],
             ['Upload', dailyUpload !== null && `${formatSize(dailyUpload)} a day`],

@@ -8,6 +8,7 @@ import { limits } from '../../../../lib/limits.js';
 import { truncateToBytes } from '../../../../lib/truncate.js';
 import { isBuiltIn } from '../../../../model/volume/built-in.js';
 import type { BackupSkip, BackupStatus, Volume } from '../../../../proto/types.js';
+import { isRoundGivenUp } from '../freeze-round.js';
 import { withBackupStatus } from '../repository.js';
 
 const CAUSES: Partial<Record<ErrorCode, BackupSkip['cause']>> = {
@@ -22,16 +23,17 @@ const CAUSES: Partial<Record<ErrorCode, BackupSkip['cause']>> = {
 export type SkipReason = Pick<BackupSkip, 'cause' | 'message'>;
 
 /** Returns undefined for an error that a retry may not meet again, and for a volume with its own target. */
-export function findSkipReason({ policy }: Volume, error: unknown): SkipReason | undefined {
-  if (!isBuiltIn(policy.backup) || !(error instanceof SwarmError)) return undefined;
-  const cause = CAUSES[error.code];
+export function findSkipReason(volume: Volume, error: unknown): SkipReason | undefined {
+  if (!isBuiltIn(volume.policy.backup) || !(error instanceof SwarmError)) return undefined;
+  const cause = keepsFailingToFreeze(volume, error) ? 'not_frozen' : CAUSES[error.code];
   return cause && { cause, message: error.message };
 }
 
-/** Whether a round that is given up now follows two others, or a skip. Each has frozen the writers for nothing. */
-export const isNeverFrozenInTime = ({ policy, backup_status, history }: Volume): boolean =>
-  isBuiltIn(policy.backup) &&
-  (backup_status.skip !== null || history.slice(-2).filter(({ round }) => round === 'given_up').length === 2);
+/** Whether the volume has ended a round after two failed backups, or after a skip. Each has frozen writers for nothing. */
+export const keepsFailingToFreeze = ({ backup_status, history }: Volume, error: unknown): boolean =>
+  isRoundGivenUp(error) &&
+  (backup_status.skip !== null ||
+    history.slice(-2).filter(({ kind, state }) => kind === 'backup' && state === 'failed').length === 2);
 
 /** The wait is as long as the volume has been skipped, so it doubles with each attempt. */
 export function buildSkip(

@@ -89,6 +89,9 @@ export const buildRemoveRoleScript = (role: string): string => `${SQL_PREAMBLE}
 if rules=$(grep -vxF -e '${buildAllowRule(role)}' -e '${buildRejectRule(role)}' "$hba"); then rewrite "$rules"; fi
 finish`;
 
+const PRINT_BASE_BACKUP =
+  'pg_basebackup --no-password --pgdata - --format tar --wal-method fetch --checkpoint fast --label swarm';
+
 /**
  * Prints a base backup. It includes the WAL written while it runs, so it can be restored even without the archive. If
  * pg_hba.conf does not let the superuser replicate, the script uses the WAL receiver's role, whose password it reads
@@ -98,7 +101,37 @@ export const BASE_BACKUP_SCRIPT = `password=$(cat)
 ${CONNECT_PREAMBLE}
 [ -z "$password" ] || psql --no-psqlrc --no-password --dbname replication=true --command IDENTIFY_SYSTEM >/dev/null 2>&1 ||
   PGHOST=127.0.0.1 PGUSER=${RECEIVER_ROLE} PGPASSWORD=$password
-exec pg_basebackup --no-password --pgdata - --format tar --wal-method fetch --checkpoint fast --label swarm`;
+exec ${PRINT_BASE_BACKUP}`;
+
+/**
+ * Prints a base backup of a database without an archive. A temporary replication slot keeps a checkpoint from removing
+ * the WAL that the backup fetches at its end. The slot ends with the session, whatever happens. psql ignores the exit
+ * code of a shell command, hence the signal.
+ */
+export const STANDALONE_BASE_BACKUP_SCRIPT = `${CONNECT_PREAMBLE}
+exec psql --no-psqlrc --no-password --quiet --output /dev/null \\
+  --command "SELECT pg_create_physical_replication_slot('swarm_base_' || pg_backend_pid(), true, true)" \\
+  --command '\\! ${PRINT_BASE_BACKUP} || kill $PPID'`;
+
+/**
+ * Prints the path of the data folder in the volume that is mounted at $1. Fails with the reason unless a base backup can
+ * be made, and would have all that the volume has.
+ */
+export const LOCATE_DATA_SCRIPT = `${CONNECT_PREAMBLE}
+sql() { psql --no-psqlrc --no-password --quiet --no-align --tuples-only "$@"; }
+data=$(sql --command 'SHOW data_directory') || exit ${EXIT_NOT_READY}
+[ "$(sql --command 'SELECT pg_is_in_recovery()')" = f ] || fail 'PostgreSQL is a standby'
+sql --dbname replication=true --command IDENTIFY_SYSTEM >/dev/null || exit 1
+elsewhere="PostgreSQL has its data in $data, which is not in this volume"
+case $data/ in "$1"/*) ;; *) fail "$elsewhere" ;; esac
+while read -r _ point _; do
+  case $point in "$1"/*) case $data/ in "$point"/*) fail "$elsewhere" ;; esac ;; esac
+done </proc/mounts
+others=$(find "$1" '(' -path "$data" -o -name lost+found ')' -prune -o ! -type d ! -name '.*_history' -print) || exit 1
+# The server leaves out links, and fails at files that it may not read.
+unread=$(find "$data" -type l ! -name pg_wal -print -o ! -user "$(stat -c %u "$data/PG_VERSION")" ! -perm -004 -print) || exit 1
+[ -z "$others$unread" ] || fail "it would lack $(echo "\${others:-$unread}" | head -n 1)"
+echo ".\${data#"$1"}"`;
 
 /**
  * The script of the WAL receiver, a service that streams a database's WAL into a spool folder, from which it is shipped

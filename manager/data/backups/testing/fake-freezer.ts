@@ -9,8 +9,8 @@ export class FakeFreezer {
   /** By "NODE:VOLUME". */
   readonly copies = new Map<string, { id: string; data: string }>();
   readonly events: { type: 'freeze' | 'thaw'; at: Millis }[] = [];
-  /** It may throw. */
-  onFrozen: () => void = () => undefined;
+  /** It gets the names of the volumes, and may throw. */
+  onFrozen: (volumes: string[]) => void = () => undefined;
   readonly #clock: Clock;
   readonly #data: ReadonlyMap<string, string>;
   #ids = 0;
@@ -43,7 +43,7 @@ export class FakeFreezer {
     await exchange(FREEZE_SIGNALS.ready, FREEZE_SIGNALS.freeze);
     this.events.push({ type: 'freeze', at: this.#clock.now() });
     try {
-      this.onFrozen();
+      this.onFrozen(volumes.map(({ name }) => name));
       await exchange(FREEZE_SIGNALS.frozen, FREEZE_SIGNALS.thaw);
       const copies = volumes.map(({ name }) => {
         const id = `copy-${++this.#ids}`;

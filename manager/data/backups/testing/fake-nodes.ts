@@ -112,6 +112,7 @@ export class FakeNodes {
         .map((name) => [name, { shared: false, empty: false, modified: 0 }]),
     }),
     'anonymous-volumes': () => ({ volumes: [] }),
+    'freeze-measure': () => ({ bytes: 0 }),
     'freeze-refresh': (request, node) => this.freezer.refresh(request, node),
     'freeze-clean': (request, node) => this.freezer.clean(request, node),
     'holder-measure': (_request, node) => this.#measure(node),
@@ -156,7 +157,7 @@ export class FakeNodes {
         throw swarmError('HOLDER_FULL', { node: held.nodeId, detail: 'its share is used up' });
       const snapshot = (++this.#snapshots).toString(16).padStart(8, 'a').padEnd(64, '0');
       const facts = { time: formatRfc3339(this.#clock.now()), kind: source.kind, bytes: data.length, node, generation };
-      const base = source.kind === 'base' && { base: { ...source.base, ended: facts.time } };
+      const base = source.kind === 'base' && 'chain' in source.base && { base: { ...source.base, ended: facts.time } };
       this.#open(repository, create).push({
         snapshot,
         ...facts,

@@ -59,6 +59,7 @@ export interface BackupStatusInput {
   'holder_ids'?: (string)[];
   'skip'?: (_swarm_v1_BackupSkipInput | null);
   'unsaved_at'?: (string);
+  'has_base_backups'?: (boolean);
   'target_disk'?: (_swarm_v1_BackupStatus_TargetDiskInput);
 }
 
@@ -95,5 +96,6 @@ export interface BackupStatus {
   'holder_ids': (string)[];
   'skip': (_swarm_v1_BackupSkip | null);
   'unsaved_at': (string);
+  'has_base_backups': (boolean);
   'target_disk': (_swarm_v1_BackupStatus_TargetDisk);
 }
