@@ -2,7 +2,7 @@
 import { SwarmError } from '../lib/errors.js';
 import { shellQuote } from '../lib/shell-quote.js';
 import { STACK_LABEL } from '../model/labels.js';
-import { formatConsentFlag } from '../model/questions/consent.js';
+import { formatConsentFlags } from '../model/questions/consent.js';
 import { listAskedQuestions } from '../model/questions/question.js';
 import { toDockerSyntax } from '../model/service/label-settings.js';
 import type { ServiceSpec } from '../proto/types.js';
@@ -21,9 +21,9 @@ export async function withSwarmCommand<Result>(
   try {
     return await send();
   } catch (error) {
-    const flags = listAskedQuestions(error).map(({ code }) => formatConsentFlag(code));
-    if (!(error instanceof SwarmError) || flags.length === 0) throw error;
-    const advice = `Docker's clients cannot answer. Use ${formatSwarmCommand(action, spec, flags.join(' '))}`;
+    const flags = formatConsentFlags(listAskedQuestions(error));
+    if (!(error instanceof SwarmError) || flags === '') throw error;
+    const advice = `Docker's clients cannot answer. Use ${formatSwarmCommand(action, spec, flags)}`;
     throw new SwarmError(error.code, `${error.message}\n${advice}`, { cause: error });
   }
 }

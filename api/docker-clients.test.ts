@@ -164,7 +164,7 @@ test("a question tells Docker's client the label that works, and the command of 
   await assert.rejects(swarm.deploy(createFile({ image: 'db:2', volumes })), /"x-converts-data: false"/);
   const { message = '' } = await swarm.deployByDocker({}, 'db:2');
   assert.doesNotMatch(message, /\bx-[a-z]/);
-  assert.match(message, /"swarm stack deploy --accept upgrade-without-backup -c FILE shop"/);
+  assert.match(message, /"swarm stack deploy --accept upgrade-without-backup=\w+@\w+ -c FILE shop"/);
   const [, label = '', value = ''] =
     /the label (\S+)=(\S+) \(in deploy\.labels, or with --label-add\)/.exec(message) ?? [];
   assert.deepEqual(await swarm.deployByDocker({ [label]: value }, 'db:2'), { Warnings: null });

@@ -14,8 +14,17 @@ type Placeholders<M extends string> = M extends `${string}{${infer Name}}${infer
 /** The parameters of an error's message: `{ref}` needs `ref`. */
 export type ErrorParams<C extends ErrorCode> = Record<Placeholders<(typeof errorTable)[C]['message']>, string | number>;
 
+/** The same as the message `Question` of proto/, which this folder cannot import. */
+interface AskedQuestion {
+  code: string;
+  objects: string[];
+  text: string;
+  consents: string[];
+}
+
 export interface SwarmErrorOptions extends ErrorOptions {
   leader?: string;
+  questions?: readonly AskedQuestion[];
 }
 
 /**
@@ -27,12 +36,16 @@ export class SwarmError extends Error {
   readonly code: ErrorCode;
   /** For RAFT_NOT_LEADER: host:port of the leader, if known. It is sent with the error. */
   readonly leader: string | undefined;
+  /** What a user must answer (model/questions/). They are sent with the error, and stay if it is reworded. */
+  readonly questions: readonly AskedQuestion[];
 
   /** Restores an error from its wire format. Otherwise, use `swarmError`. */
   constructor(code: ErrorCode, message: string, options: SwarmErrorOptions = {}) {
     super(message, options);
     this.code = code;
-    this.leader = options.leader;
+    const { leader, questions, cause } = options;
+    this.leader = leader;
+    this.questions = questions ?? (cause instanceof SwarmError && cause.code === code ? cause.questions : []);
   }
   get retryable(): boolean {
     return errorTable[this.code].retryable;

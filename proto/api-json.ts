@@ -178,7 +178,7 @@ const NEVER_SHOWN = new Set([
   'former_name',
   'database_mounts',
   'accept_older_data',
-  'accept_empty_data',
+  'consents',
   'write_records',
   'oom_killed_at',
   'host_reachable',

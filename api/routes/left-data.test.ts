@@ -36,7 +36,7 @@ async function startShop(t: TestContext, ...names: string[]) {
   return { world, send };
 }
 
-const REFUSAL = /starts empty.* give the volume \\"name: db_data\\" in the stack file.* --accept-empty-data/;
+const REFUSAL = /starts empty.* give the volume \\"name: db_data\\" in the stack file.* --accept empty-data=\w+@/;
 
 test('left data: an update that renames a volume is refused', async (t) => {
   const { world, send } = await startShop(t, 'db');

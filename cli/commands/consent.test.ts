@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { apiWith } from '../../manager/testing/api.js';
 import { callAs, whole } from '../../manager/testing/roles.js';
-import { QUESTION_CODES } from '../../model/questions/question.js';
+import { QUESTION_CODES } from '../../lib/errors/questions.js';
 import type { UpdateServiceRequest } from '../../proto/gen/swarm/v1/UpdateServiceRequest.js';
 import { liveSwarm } from '../testing/live-swarm.js';
 

@@ -1,11 +1,10 @@
 /** The flags and prompts with which a user answers questions (model/questions/README.md). */
 import type { Command } from 'commander';
 import { swarmError } from '../../lib/errors.js';
-import { questionErrors } from '../../lib/errors/questions.js';
-import { CONSENT_FLAGS, isAnswered, listConsents, parseConsent } from '../../model/questions/consent.js';
+import { isQuestionCode, questionErrors, type QuestionCode } from '../../lib/errors/questions.js';
+import { isAnswered, listConsents, parseConsent } from '../../model/questions/consent.js';
 import type { ConsentOptions } from '../../model/questions/consent.js';
-import { describeQuestion, isQuestionCode, listAskedQuestions } from '../../model/questions/question.js';
-import type { QuestionCode } from '../../model/questions/question.js';
+import { describeQuestion, listAskedQuestions } from '../../model/questions/question.js';
 import type { App } from '../app.js';
 import { confirm, isInteractive } from '../confirm.js';
 import { formatPromptedRisk } from '../render/warning.js';
@@ -13,7 +12,7 @@ import { formatPromptedRisk } from '../render/warning.js';
 export const addAcceptOption = (command: Command): Command =>
   command.option(
     '--accept <question>',
-    'Answer a question with yes: its code as the error names it, or CODE=OBJECT (repeatable)',
+    'Answer a question with yes: one finding as the error names it, or all of CODE=OBJECT or of CODE (repeatable)',
     (value: string, earlier: string[] = []) => [...earlier, parseConsent(value)],
   );
 
@@ -26,10 +25,10 @@ export const acceptWithFlag = (command: Command, flag: string, codes: readonly Q
 /** Adds the options of a command that changes services. */
 export function addConsentOptions(command: Command): Command {
   addAcceptOption(command)
-    .option(CONSENT_FLAGS.OLDER_DATA, 'Go on even if a service gets older data than it has last written')
-    .option(CONSENT_FLAGS.EMPTY_DATA, 'Go on even if a service leaves its data behind, and starts without it');
-  acceptWithFlag(command, CONSENT_FLAGS.OLDER_DATA, ['OLDER_DATA']);
-  return acceptWithFlag(command, CONSENT_FLAGS.EMPTY_DATA, ['EMPTY_DATA']);
+    .option('--accept-older-data', 'Go on even if a service gets older data than it has last written')
+    .option('--accept-empty-data', 'Go on even if a service leaves its data behind, and starts without it');
+  acceptWithFlag(command, '--accept-older-data', ['OLDER_DATA']);
+  return acceptWithFlag(command, '--accept-empty-data', ['EMPTY_DATA']);
 }
 
 /**

@@ -3,8 +3,9 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import test from 'node:test';
-import { hasCode, swarmError, type SwarmError } from '../../lib/errors.js';
+import { hasCode, type SwarmError } from '../../lib/errors.js';
 import type { ConsentFields } from '../../model/questions/consent.js';
+import { createQuestion, createQuestionError } from '../../model/questions/question.js';
 import { makeNode } from '../../proto/objects.js';
 import { FakeSwarm } from '../testing/fake-swarm.js';
 import { decodeSwarm, encodeSwarm, type DockerNode, type DockerService, type DockerSwarm } from './docker-swarm.js';
@@ -329,11 +330,11 @@ test('migrate load: the flag that a refusal about data names lets the service be
   fake.onRequest = (method) => {
     const request = fake.sent('CreateService').at(-1) as ConsentFields | undefined;
     if (method === 'CreateService' && !request?.accepted?.values.includes('EMPTY_DATA'))
-      throw swarmError('EMPTY_DATA', { changes: 'web would start empty' });
+      throw createQuestionError([createQuestion('EMPTY_DATA', ['web'], 'web would start empty')]);
   };
   const readBytes = () => Buffer.from(encodeSwarm(swarmOf({ services: [service('web', {})] })));
   const refused = await fake.swarm(['migrate', 'load', 'f'], { readBytes });
-  assert.match(refused.err, /run swarm with --accept-empty-data$/m);
+  assert.match(refused.err, /run swarm with --accept empty-data=\S+$/m);
   const accepted = await fake.swarm(['migrate', 'load', '--accept-empty-data', 'f'], { readBytes });
   assert.deepEqual([refused.code, accepted.code, accepted.out], [1, 0, 'Created service web\n']);
 });

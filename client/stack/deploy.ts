@@ -15,7 +15,7 @@ import type { ServiceDowntime } from '../../proto/gen/swarm/v1/ServiceDowntime.j
 import type { FolderConversion } from '../../proto/gen/swarm/v1/FolderConversion.js';
 import type { ServiceSpec, StackRevision } from '../../proto/types.js';
 import { hasChanges, toPlanStep, type ServiceOperation } from '../../stackfiles/plan/operations.js';
-import { checkAnswered } from '../../model/questions/consent.js';
+import { checkAnswered } from '../../model/questions/question.js';
 import type { DeployContext, DeployProgress, DeployReporter } from '../context.js';
 import { reportRehearsal } from './rehearsal.js';
 import { sendFilesets } from './filesets.js';

@@ -4,7 +4,7 @@ import { checkRenamesPruned } from '../../model/directories/renames.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { getPublishedPorts } from '../../model/network/needs.js';
 import { getNodeName } from '../../model/node/name.js';
-import { formatConsentFlag, isAnswered } from '../../model/questions/consent.js';
+import { formatConsentFlags, isAnswered } from '../../model/questions/consent.js';
 import { mergeQuestions, type Question } from '../../model/questions/question.js';
 import { fetchForecast, type ChangeForecast } from '../../model/service/forecast.js';
 import { listLocalVolumes } from '../../model/service/local-volumes.js';
@@ -138,7 +138,7 @@ export async function predictPlanImpact(
       ...questions.map((question) =>
         isAnswered(question, options)
           ? question.text
-          : `${question.text}. That takes ${formatConsentFlag(question.code)}`,
+          : `${question.text}. That takes ${formatConsentFlags([question])}`,
       ),
       ...listPlanWarnings(plan, existing),
       ...warnAboutSeparatedVolumes(kept, deployed),

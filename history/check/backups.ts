@@ -45,7 +45,7 @@ export const listOverdueVolumes = (
 
 /** The commands after which a volume may have less data than its last backup. */
 const GIVES_UP_DATA =
-  /^(volume (use|rm|restore)|stack (rm|restore)|node (rm|restore)|manager restore|leave|init)\b|--accept(-older|-empty|=anonymous)-data/;
+  /^(volume (use|rm|restore)|stack (rm|restore)|node (rm|restore)|manager restore|leave|init)\b|--accept[ =](older|empty|anonymous)-data/;
 
 export const hasGivenUpData = (commands: readonly CommandRecord[]): boolean =>
   commands.some((command) => !isRefused(command) && GIVES_UP_DATA.test(formatCommand(command)));

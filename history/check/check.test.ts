@@ -11,7 +11,7 @@ const NOTICE = 'shop_db would get older data from the volume db1 on h1';
 
 test('history checker: a loss needs a command that names it, and a flag or an answer', () => {
   const judgeAfter = (...commands: CommandRecord[]): string[] => judge({ runs: SWITCH, commands });
-  const accept = command(100, 'stack rollback shop --accept-older-data');
+  const accept = command(100, 'stack rollback shop --accept older-data');
   assert.deepEqual(judge({}), []);
   assert.deepEqual(judgeAfter(command(100, 'stack rollback shop', `Warning: ${NOTICE}`)), ['lost numbers']);
   assert.deepEqual(judgeAfter(command(90, 'stack rollback shop', `Error: ${NOTICE}`), accept), []);
@@ -26,7 +26,7 @@ test('history checker: a loss needs a command that names it, and a flag or an an
 });
 
 test('history checker: a command that status offers with its flag accepts only the loss that the offer names', () => {
-  const line = 'stack rollback --accept-older-data shop 4';
+  const line = 'stack rollback --accept older-data shop 4';
   const judgeOffer = (output: string, typed = line): string[] =>
     judge({ runs: SWITCH, commands: [command(90, 'status', output), command(100, typed)] });
   const offer = (notice: string, offered = line): string => `${notice}. To go back, use "swarm ${offered}"`;
@@ -38,7 +38,7 @@ test('history checker: a command that status offers with its flag accepts only t
 });
 
 test('history checker: an offer also accepts the loss that its problem describes for the same service', () => {
-  const line = 'service update --accept-older-data shop_db';
+  const line = 'service update --accept older-data shop_db';
   const judgeStatus = (...lines: string[]): string[] =>
     judge({ runs: SWITCH, commands: [command(90, 'status', lines.join('\n')), command(100, line)] });
   const loss = 'shop_db would get older data from the volume db1 on h1';
@@ -89,13 +89,13 @@ test('history checker: a refusal, a command without a switch, and the removal of
 const STORAGE_EDIT = { at: 90_000, description: '', newStorage: { site: 'blog', name: 'db1' } };
 const describeEmpty = (volume: string): string => `shop_db: its new volume ${volume} at /data starts empty`;
 const refuseEmpty = (volume: string): CommandRecord =>
-  command(90, 'stack deploy shop', `Error: ${describeEmpty(volume)}. To continue, run swarm with --accept-empty-data`, {
+  command(90, 'stack deploy shop', `Error: ${describeEmpty(volume)}. To continue, run swarm with --accept empty-data`, {
     outcome: 'failed',
   });
 
 test('history checker: a new volume needs a question that names it', () => {
   const judgeAfter = (commands: CommandRecord[]) => judge({ runs: SWITCH, edits: [STORAGE_EDIT], commands });
-  const accept = command(100, 'stack deploy shop --accept-empty-data');
+  const accept = command(100, 'stack deploy shop --accept empty-data');
   assert.deepEqual(judgeAfter([refuseEmpty('db1'), accept]), []);
   assert.deepEqual(judgeAfter([refuseEmpty('db10'), accept]), ['lost numbers']);
   const warned = command(100, 'stack deploy shop', `Warning: ${describeEmpty('db1')}`);
@@ -126,7 +126,7 @@ test('history checker: a switch to the volume of another stack needs a question 
   const judgeAfter = (...commands: CommandRecord[]) => judge({ runs: SWITCH, edits: [STORAGE_EDIT], commands });
   const text = 'shop_db: its new volume db1 at /data has been used by staging_db of stack staging';
   const refusal = command(90, 'stack deploy shop', `Error: ${text}`, { outcome: 'failed' });
-  assert.deepEqual(judgeAfter(refusal, command(100, 'stack deploy shop --accept-empty-data')), []);
+  assert.deepEqual(judgeAfter(refusal, command(100, 'stack deploy shop --accept empty-data')), []);
   assert.deepEqual(judgeAfter(command(100, 'stack deploy shop', `Warning: ${text}`)), ['lost numbers']);
 });
 
@@ -152,7 +152,7 @@ test('history checker: data that was given up needs no second question while its
     command(60, 'stack deploy shop', `Error: ${describeEmpty('db3')}. The data stays in the volume ${left} on h2`, {
       outcome: 'failed',
     });
-  const accept = command(70, 'stack deploy shop --accept-empty-data', 'Updating service shop_db');
+  const accept = command(70, 'stack deploy shop --accept empty-data', 'Updating service shop_db');
   const isLost = (earlier: CommandRecord[], faults = [fault('cut', 50, 150, 'h2')]): boolean => {
     const commands = [...earlier, command(100, 'stack deploy shop')];
     return judge({ runs, edits: [STORAGE_EDIT], commands, faults }).includes('lost numbers');

@@ -16,7 +16,13 @@ import {
   overlaps,
 } from './facts.js';
 import { findVolumePolicy } from './policies.js';
-import { readAcceptedEmptyData, readAcceptedOffer, readAnsweredQuestion, wasAsked } from './questions.js';
+import {
+  listGivenConsents,
+  readAcceptedEmptyData,
+  readAcceptedOffer,
+  readAnsweredQuestion,
+  wasAsked,
+} from './questions.js';
 
 /** Lets a site go on with other data, once. The interval is that of the command, or of the loss of a host. */
 export interface Consent extends Interval, Scope {
@@ -155,9 +161,9 @@ function findFlagScope(history: History, command: CommandRecord, servers: readon
   const listNames = (text: string, pattern: RegExp): string[] =>
     [...text.matchAll(pattern)].map(([, name = '']) => name);
   const emptyData = readAcceptedEmptyData(history, command);
-  const offer = command.args.includes('--accept-older-data') ? readAcceptedOffer(history, command) : '';
-  const olderData = `${offer}\n${readAnsweredQuestion(history, command, '--accept-older-data')}`;
-  const anonymousData = readAnsweredQuestion(history, command, '--accept=anonymous-data');
+  const offer = listGivenConsents(command, 'older-data').length > 0 ? readAcceptedOffer(history, command) : '';
+  const olderData = `${offer}\n${readAnsweredQuestion(history, command, 'older-data')}`;
+  const anonymousData = readAnsweredQuestion(history, command, 'anonymous-data');
   const entered = [
     ...listNames(olderData, OLDER_DATA),
     ...listNames(emptyData, NEW_DIRECTORY),
@@ -198,7 +204,10 @@ function listStorageEdits(history: History, site: Site, servers: readonly Contai
       ),
     );
     const leavesAnonymousData = deploys.some(
-      (deploy) => !isRefused(deploy) && [site.stack, '--accept=anonymous-data'].every((it) => deploy.args.includes(it)),
+      (deploy) =>
+        !isRefused(deploy) &&
+        deploy.args.includes(site.stack) &&
+        listGivenConsents(deploy, 'anonymous-data').length > 0,
     );
     return wasRunning && !isNamed && !leavesAnonymousData
       ? []

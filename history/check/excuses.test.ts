@@ -44,7 +44,7 @@ test('history excuses: an automatic update excuses an outage for a minute after 
 
 test('history excuses: another path of a folder may raise a question only while its host is silent', () => {
   const question =
-    'Error: its new folder /srv/current/a at /a starts empty. The data stays in the folder /srv/data/a on h2. To go on, run swarm with --accept-empty-data';
+    'Error: its new folder /srv/current/a at /a starts empty. The data stays in the folder /srv/data/a on h2. To go on, run swarm with --accept empty-data';
   const commands = [command(100, 'stack deploy shop', question, { outcome: 'failed' })];
   assert.deepEqual(judge({ commands, faults: [fault('stall-daemon', 60, 71, 'h2')] }), []);
   assert.deepEqual(judge({ commands, faults: [fault('stall-daemon', 60, 69, 'h2')] }), ['needless question']);
@@ -53,7 +53,7 @@ test('history excuses: another path of a folder may raise a question only while 
 
 test('history excuses: a new stack may raise a question only about one that is still removed', () => {
   const question =
-    'Error: its new volume b_db starts empty. The data of the former stack a is in a_db on h1. To go on, run swarm with --accept-empty-data';
+    'Error: its new volume b_db starts empty. The data of the former stack a is in a_db on h1. To go on, run swarm with --accept empty-data';
   const [removal, deploy] = [
     command(50, 'stack rm a'),
     command(100, 'stack deploy b', question, { outcome: 'failed' }),
@@ -237,7 +237,7 @@ test('history excuses: a site returns to a database that still runs only with co
       'service rollback shop_blog',
       'Error: shop_blog would get older data from the volume db1 of shop_db',
     ),
-    command(at, 'service rollback shop_blog --accept-older-data'),
+    command(at, 'service rollback shop_blog --accept older-data'),
   ];
   assert.deepEqual(judgeAfter(command(200, 'service rollback shop_blog')), LOST);
   assert.deepEqual(judgeAfter(...ask(200)), []);
@@ -250,7 +250,7 @@ test('history excuses: the old server of a start-first update outlasts the new o
       outcome: 'failed',
       end: at * 1000 - 1,
     }),
-    command(at, 'stack deploy shop --accept-empty-data'),
+    command(at, 'stack deploy shop --accept empty-data'),
   ];
   const judgeUntil = (end: number, ...later: CommandRecord[]): string[] => {
     const runs = [
@@ -347,18 +347,18 @@ test('history excuses: rows may lack the files of a mount that the operator has 
   const question =
     'Error: shop_db: it would run without its data at /data/uploads, which stays in the volume files on h1';
   const refusal = command(90, 'service rollback shop_db', question, { outcome: 'failed' });
-  const consent = command(100, 'service rollback shop_db --accept-empty-data');
+  const consent = command(100, 'service rollback shop_db --accept empty-data');
   assert.deepEqual(judgeAfter(ON_H1, refusal, consent), []);
   assert.deepEqual(judgeAfter(ON_H1, command(100, 'service rollback shop_db')), ['damaged database']);
   assert.deepEqual(judgeAfter(ON_H1, command(100, 'stack restore --yes shop')), ['damaged database']);
-  const acceptingRestore = command(100, 'stack restore --yes shop --accept-empty-data');
+  const acceptingRestore = command(100, 'stack restore --yes shop --accept empty-data');
   const refuseRestore = (text: string) => command(90, 'stack restore --yes shop', text, { outcome: 'failed' });
   assert.deepEqual(judgeAfter(ON_H1, refuseRestore(question), acceptingRestore), []);
   assert.deepEqual(judgeAfter(ON_H1, refuseRestore(question.replace('files', 'logs')), acceptingRestore), [
     'damaged database',
   ]);
   const olderData = 'Error: shop_db would get older data from the volume db1 on h1';
-  const acceptsOlderData = command(100, 'service rollback shop_db --accept-older-data');
+  const acceptsOlderData = command(100, 'service rollback shop_db --accept older-data');
   assert.deepEqual(
     judgeAfter(ON_H1, command(90, 'service rollback shop_db', olderData, { outcome: 'failed' }), acceptsOlderData),
     ['damaged database'],

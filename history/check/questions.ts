@@ -3,26 +3,36 @@ import { getOutput, type CommandRecord, type History } from '../history.js';
 import { AFTERMATH, formatCommand, isRefused, isStateless, listSeparations, overlaps } from './facts.js';
 import type { Violation } from './violation.js';
 
-const EMPTY_DATA_FLAG = '--accept-empty-data';
-const QUESTION = /^.*run swarm with --accept[ -][\w-]+/gm;
+const QUESTION = /^.*run swarm with --accept .*/gm;
 
 /** Whether the command has asked for a yes or a no. */
 export const wasAsked = (command: CommandRecord): boolean => getOutput(command).includes('[y/N]');
 
 const readText = (command: CommandRecord): string => getOutput(command).replaceAll(/\s+/g, ' ');
-const asksForFlag = (command: CommandRecord, flag: string): boolean =>
-  isRefused(command) &&
-  (command.commit?.missingFlags.includes(flag) ?? readText(command).includes(`run swarm with ${flag}`));
+const matchConsents = (text: string, question: string): string[] =>
+  Array.from(text.matchAll(new RegExp(`--accept[ =](${question}\\S*)`, 'g')), ([, consent = '']) => consent);
 
-/** Returns the refusal that the command's flag answers, or "". The operator adds one flag after each refusal. */
-export function readAnsweredQuestion({ commands }: History, command: CommandRecord, flag: string): string {
-  const position = command.args.indexOf(flag);
-  if (position < 0) return '';
+export const listGivenConsents = (command: CommandRecord, question: string): string[] =>
+  matchConsents(formatCommand(command), question);
+
+const listAdvisedConsents = (command: CommandRecord, question: string): string[] =>
+  isRefused(command)
+    ? matchConsents((command.commit?.missingFlags ?? listQuestionLines(command)).join(' '), question)
+    : [];
+
+const listQuestionLines = (command: CommandRecord): string[] => getOutput(command).match(QUESTION) ?? [];
+
+/** Returns the refusals that the command's consents to this question answer, or "". The operator appends them to it. */
+export function readAnsweredQuestion({ commands }: History, command: CommandRecord, question: string): string {
+  const hasLacked = (each: CommandRecord, consent: string): boolean =>
+    command.commit
+      ? each.commit?.id === command.commit.id && listAdvisedConsents(each, question).includes(consent)
+      : formatCommand(command).startsWith(formatCommand(each)) && !listGivenConsents(each, question).includes(consent);
   const earlier = commands.slice(0, commands.indexOf(command));
-  const question = command.commit
-    ? earlier.findLast((each) => each.commit?.id === command.commit?.id && asksForFlag(each, flag))
-    : earlier.at(position - command.args.length);
-  return question ? readText(question) : '';
+  const refusals = listGivenConsents(command, question).flatMap(
+    (consent) => earlier.findLast((each) => hasLacked(each, consent)) ?? [],
+  );
+  return [...new Set(refusals)].map(readText).join(' ');
 }
 
 /**
@@ -44,7 +54,7 @@ export function readAcceptedOffer({ commands }: History, command: CommandRecord)
 
 /** Returns what the operator has accepted of empty data. */
 export const readAcceptedEmptyData = (history: History, command: CommandRecord): string =>
-  isRefused(command) ? '' : readAnsweredQuestion(history, command, EMPTY_DATA_FLAG);
+  isRefused(command) ? '' : readAnsweredQuestion(history, command, 'empty-data');
 
 /** Only its host knows that a new path is a symbolic link to the old folder. */
 function concernsSilentHost(history: History, command: CommandRecord): boolean {
@@ -78,12 +88,12 @@ function asksAboutUnchangedStorage({ commands, edits, faults }: History, command
     ...commands.filter(mayDeleteData).map(({ start }) => start),
     ...faults.flatMap(({ start, isPermanent }) => (isPermanent ? start : [])),
   );
-  return command.start < firstReason && asksForFlag(command, EMPTY_DATA_FLAG);
+  return command.start < firstReason && listAdvisedConsents(command, 'empty-data').length > 0;
 }
 
 /** Returns the questions of all kinds that have stopped the command, each with its flag. */
 const listQuestions = (command: CommandRecord): string[] =>
-  command.outcome === 'ok' ? [] : (getOutput(command).match(QUESTION) ?? []);
+  command.outcome === 'ok' ? [] : listQuestionLines(command);
 
 /** The deploy of a commit is harmless if the operator's look at its effects is. */
 function isHarmless({ commands }: History, { expects, commit, start }: CommandRecord): boolean {

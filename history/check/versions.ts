@@ -12,6 +12,7 @@ import {
   listSiteRuns,
   overlaps,
 } from './facts.js';
+import { listGivenConsents } from './questions.js';
 import type { Violation } from './violation.js';
 
 /** The manual says that the offer of a way back ends when the service has worked for so long. */
@@ -62,7 +63,8 @@ function isUnasked({ runs, commands }: History, { stack, key }: Site, run: Conta
   // A set may be from a time when the operator had accepted the older version.
   const upgradedAt = upgrade?.start ?? newer.find(({ image }) => image === last.image)?.start ?? -Infinity;
   const since = isRestored ? -Infinity : upgradedAt;
-  const isConsent = ({ end, args }: CommandRecord): boolean => end >= since && args.includes('--accept=earlier-image');
+  const isConsent = (command: CommandRecord): boolean =>
+    command.end >= since && listGivenConsents(command, 'earlier-image').length > 0;
   return !ofStack.some(isConsent) && !taken.some((command) => command.start >= since && returnsToEarlierState(command));
 }
 

@@ -38,7 +38,7 @@ function isFirstAdvice({ commands }: Operator, line: string): boolean {
   const problems = status ? getOutput(status).split('\n\n') : [];
   return (
     !isUpgradeRestore(line) &&
-    !/\bNODE\b|--accept-(older|empty)-data/.test(line) &&
+    !/\bNODE\b|--accept (older|empty)-data/.test(line) &&
     problems.some((problem) => listRemedies(problem)[0] === line)
   );
 }

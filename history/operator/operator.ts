@@ -31,8 +31,8 @@ export const COMMAND_TIMEOUT: Millis = 90 * SECOND;
 export const COMMIT_FLAGS = ['--prune', '--rollback-on-failure'];
 const STEADY_TIME: Millis = 5 * SECOND;
 const POLL: Millis = 500;
-const CONSENT_FLAG =
-  /(?<=run swarm with )--accept(-(older|empty)-data| earlier-image| upgrade-without-backup| anonymous-data)|(?<=the backup before the upgrade .*)--no-backup/;
+const CONSENT_FLAGS =
+  /(?<=run swarm with )--accept ((older|empty|anonymous)-data|earlier-image|upgrade-without-backup)=.*|(?<=the backup before the upgrade .*)--no-backup/;
 
 /** The part of a plan that the operator knows. */
 export interface OperatorPlan {
@@ -220,10 +220,11 @@ export class Operator {
   /** Runs it again with each flag of consent that its refusal names, if the operator `accepts` the loss of data. */
   async runWithConsent(line: string, accepts: boolean, options: RunOptions = {}): Promise<CommandRecord> {
     const record = await this.run(line, options);
-    // The checker takes each further word for the answer to one refusal.
-    const flag = CONSENT_FLAG.exec(getOutput(record))?.[0].replace(' ', '=');
-    if (record.outcome === 'ok' || flag === undefined || line.includes(flag) || !accepts) return record;
-    return this.runWithConsent(`${line} ${flag}`, accepts, { ...options, expects: undefined, isAdvised: false });
+    const flags = CONSENT_FLAGS.exec(getOutput(record))?.[0].replaceAll('--accept ', '--accept=');
+    if (record.outcome === 'ok' || flags === undefined || !accepts) return record;
+    // A question that comes again is about a state that has changed meanwhile, and the operator gives up.
+    if (line.includes(flags.replace(/@.*/, ''))) return record;
+    return this.runWithConsent(`${line} ${flags}`, accepts, { ...options, expects: undefined, isAdvised: false });
   }
 
   /** Provides what a deploy of the present file needs, and returns its files. */

@@ -35,7 +35,7 @@ export const releaseErrors = {
     'FAILED_PRECONDITION',
   ),
   ROLLBACK_NEEDS_CONSENT: defineError(
-    '{changes}. To go back without the later writes, use "swarm stack rollback {flags} {stack} {revision}"',
+    '{changes}. To go back without the later writes, use "{command} {stack} {revision}"',
     'FAILED_PRECONDITION',
   ),
   VARIABLE_UNSET: defineError(

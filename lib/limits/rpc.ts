@@ -10,6 +10,8 @@ export const rpcLimits = {
    * gets no error text at all.
    */
   error_bytes_max: 16 * 1024,
+  /** The encoded questions of an error over the network. With its text, they stay below those 64 KiB. */
+  error_questions_bytes_max: 12 * 1024,
   /**
    * Buffer between two connections in one program. With the 16 KiB of Node.js, a file that is copied through several
    * programs stalls at each of them after every chunk.

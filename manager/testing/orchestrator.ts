@@ -89,7 +89,7 @@ export class World {
   async addService(id: string, spec: ServiceSpecInput): Promise<void> {
     const service = makeService({ id, spec: { name: id, ...spec } });
     await this.write(
-      ...buildRevisionedWrites(this.#moment, undefined, service, { acceptsEmptyData: true, cause: 'created' }),
+      ...buildRevisionedWrites(this.#moment, undefined, service, { accept: ['EMPTY_DATA'], cause: 'created' }),
     );
   }
   /** Changes the service as manager/control does. */
@@ -107,7 +107,7 @@ export class World {
   async #change(old: Service, change: Partial<Service> | undefined, cause: ChangeOrigin['cause']): Promise<void> {
     if (change)
       await this.write(
-        ...buildRevisionedWrites(this.#moment, old, { ...old, ...change }, { acceptsEmptyData: true, cause }),
+        ...buildRevisionedWrites(this.#moment, old, { ...old, ...change }, { accept: ['EMPTY_DATA'], cause }),
       );
   }
   get #moment() {

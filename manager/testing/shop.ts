@@ -37,7 +37,7 @@ export class Shop {
 
   async write(spec: ServiceSpec, origin: DataOrigin = {}): Promise<void> {
     const stored = this.cluster.view.services.byName(spec.name);
-    const options = { acceptsEmptyData: true, ...origin };
+    const options = { accept: ['EMPTY_DATA'], ...origin };
     await this.cluster.change(
       ...(stored
         ? buildServiceUpdate(this.moment, stored, spec, options)

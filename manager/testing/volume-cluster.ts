@@ -12,7 +12,7 @@ import type { SurveyNodeFunction } from '../data/volumes/ask-node.js';
 import { FolderTracker } from '../data/volumes/folder-tracker.js';
 import { VolumeSurveyor } from '../data/volumes/surveyor.js';
 import { VolumeTracker } from '../data/volumes/tracker.js';
-import { withDataBinding } from '../rules/datasets/changes.js';
+import { ANY_DATA_CONSENT, withDataBinding } from '../rules/datasets/changes.js';
 import { computeUpdate } from '../rules/specs/service-changes.js';
 import { isOnLostNode } from '../rules/tasks/task.js';
 import { withOperationEnded, buildVolumeUpdate, withOperation } from '../rules/volumes/operation.js';
@@ -127,7 +127,7 @@ export class VolumeCluster extends VolumeStore {
       if (!old) return { action: 'create', kind: 'service', object: makeService({ id: `s${++this.#created}`, spec }) };
       const moment = { view: this.view, now: this.clock.now() };
       const next = { ...old, ...computeUpdate(moment, old, spec) };
-      const consent = { acceptsOlderData: true, acceptsEmptyData: true };
+      const consent = ANY_DATA_CONSENT;
       const object = changesMounts(old.spec, spec) ? withDataBinding(moment, old, next, consent) : next;
       return { action: 'update', kind: 'service', object };
     });

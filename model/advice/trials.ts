@@ -13,7 +13,7 @@ export type AdvisedCommand =
   | { kind: 'node update'; nodeId: string; availability: 'active' | 'drain' }
   /** Of the stack, or of the service if `stack` is "". The revision 0 is the command's default. */
   | { kind: 'rollback'; stack: string; service: string; revision: number }
-  | { kind: 'service update'; service: string; removedConstraints?: string[]; acceptsOlderData?: boolean };
+  | { kind: 'service update'; service: string; removedConstraints?: string[]; accept?: readonly string[] };
 
 /** The tasks that the commands are meant to start: those that mount a volume, or those of some services, by name. */
 export type TrialGoal = { volumeId: string } | { services: string[] };

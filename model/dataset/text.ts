@@ -54,20 +54,25 @@ export function explainLeftData(context: TextContext, finding: LeftData): string
   ].join('. ');
 }
 
-/** Says why the tasks of a service wait, and how a user ends that. */
-export function describeLackedData(context: TextContext, lacked: LackedData, { name, labels }: ServiceSpec): string {
+/** Says why the tasks of a service wait, and how a user ends that. `flags` are the consent to go on without the data. */
+export function describeLackedData(
+  context: TextContext,
+  lacked: LackedData,
+  { name, labels }: ServiceSpec,
+  flags: string,
+): string {
   const { newer, mount } = lacked;
   const stack = labels[STACK_LABEL];
   const keepAdvice =
     stack === undefined
       ? `mount the ${formatLocation(newer)} ${mount?.target === newer.target ? 'in its place' : `at ${newer.target}`}`
       : `deploy the current file of stack ${stack} again`;
-  const acceptAdvice = `use "swarm service update --accept-older-data ${shellQuote(name)}"`;
+  const acceptAdvice = `use "swarm service update ${flags} ${shellQuote(name)}"`;
   return `${describeOlderData(context, lacked)}. To go on with the newer data, ${keepAdvice}. To go on without it, ${acceptAdvice}`;
 }
 
 /** Names both directories and their ages. */
-function describeOlderData(context: TextContext, { service, mount, older, newer }: LackedData): string {
+export function describeOlderData(context: TextContext, { service, mount, older, newer }: LackedData): string {
   const later = `${newer.service === service ? 'it' : newer.service} has since used the ${describeUse(context, newer)}`;
   if (!mount) return `${service} would get older data: ${later} at ${newer.target}, a mount that it would lack`;
   const from = older

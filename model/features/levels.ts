@@ -13,3 +13,5 @@ export const WORKER_COPIES_LEVEL = 25;
 export const PINNED_SETS_LEVEL = 25;
 /** From this level on, every manager withholds a backup target's raw errors in the timeline from roles below `admin`. */
 export const RAW_ERRORS_LEVEL = 25;
+/** From this level on, a revision has a consent for each service, instead of one flag for all. */
+export const REVISION_CONSENTS_LEVEL = 25;

@@ -34,6 +34,7 @@ export const FEATURES: readonly Feature[] = [
     ],
   },
   { name: 'a recovery key', level: 25, indicators: ['Cluster.recovery_key'] },
+  { name: 'consents for single services', level: 25, indicators: ['StackRevision.consents'] },
   { name: 'copies of a volume by default', level: 25, indicators: ['Service.separate_volumes'] },
   { name: 'pinned backup sets', level: 25, indicators: ['StackBackup.pins'] },
   { name: 'alerts about a first backup set', level: 25, indicators: ['StackBackup.unsaved_since'] },

@@ -31,7 +31,7 @@ export function findOlderDataWait(state: ServiceHealth, context: HealthContext):
   const finding = findWaitingTask(state, 'older_data', 'would start on older data');
   if (!finding) return undefined;
   const service = state.service.spec.name;
-  const consent = { kind: 'service update', service, acceptsOlderData: true } as const;
+  const consent = { kind: 'service update', service, accept: ['OLDER_DATA'] } as const;
   const obstacle = findObstacle(context, [consent], { services: [service] });
   if (obstacle === undefined) return finding;
   const others = finding.advice.split('. ').slice(0, -1);

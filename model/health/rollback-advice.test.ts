@@ -75,7 +75,9 @@ test('way back: the advice names the data that a rollback would give up', async 
     const world = await AlertWorld.start();
     for (const [index, source] of volumes.entries()) {
       const container_spec = { env: [`RUN=${index}`], mounts: [{ type: 'volume' as const, source, target: '/data' }] };
-      await world.deploy([shop('app', 'app:1', { task_template: { container_spec } })], { accept_empty_data: true });
+      await world.deploy([shop('app', 'app:1', { task_template: { container_spec } })], {
+        accepted: { values: ['EMPTY_DATA'] },
+      });
       await reportWrite(world, source);
       await world.pass(15_000);
     }

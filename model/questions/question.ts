@@ -1,20 +1,34 @@
 /** Questions, and the errors that carry them to users. */
-import { hasCode, SwarmError, swarmError } from '../../lib/errors.js';
-import { questionErrors } from '../../lib/errors/questions.js';
+import { SwarmError, swarmError } from '../../lib/errors.js';
+import { isQuestionCode, type QuestionCode } from '../../lib/errors/questions.js';
 import { mergeSentences } from '../../lib/merge-sentences.js';
 import type { Question } from '../../proto/gen/swarm/v1/Question.js';
+import {
+  createObjectConsent,
+  formatConsentFlags,
+  isAnswered,
+  isConsentCode,
+  listConsents,
+  narrowConsent,
+  type ConsentOptions,
+} from './consent.js';
 
 export type { Question };
-export type QuestionCode = keyof typeof questionErrors;
 
-export const QUESTION_CODES = Object.keys(questionErrors) as QuestionCode[];
-
-export const isQuestionCode = (code: string): code is QuestionCode => Object.hasOwn(questionErrors, code);
-
-export const createQuestion = (code: QuestionCode, objects: readonly string[], text: string): Question => ({
+/**
+ * `facts` tell this finding from others about the same object. They must be the same when the user repeats the change,
+ * so a text with an age, a size or the tag of a new build cannot stand for them. They never contain a secret.
+ */
+export const createQuestion = (
+  code: QuestionCode,
+  objects: readonly string[],
+  text: string,
+  facts: readonly unknown[] = [text],
+): Question => ({
   code,
   objects: [...objects],
   text,
+  consents: objects.map((object) => narrowConsent(createObjectConsent(code, object), facts)),
 });
 
 /** The first sentence of a text is its finding. The others are advice, of which each is needed only once. */
@@ -31,39 +45,32 @@ export const mergeQuestions = (questions: readonly Question[]): Question[] =>
     code,
     objects: [...new Set(group.flatMap(({ objects }) => objects))],
     text: joinTexts(group.map(({ text }) => text)),
+    consents: listConsents(group),
   }));
 
-/** Returns the question's text, and how to answer it. A newer manager may ask what this program has no flag for. */
-export const describeQuestion = ({ code, text }: Question): string =>
-  isQuestionCode(code)
-    ? swarmError(code, { changes: text }).message
+/** Returns the question's text, and how to answer it. A manager of another release may ask what this one does not. */
+export function describeQuestion(question: Question): string {
+  const { code, text } = question;
+  const flags = formatConsentFlags([question]);
+  if (isQuestionCode(code)) return swarmError(code, { changes: text, flags }).message;
+  return isConsentCode(code)
+    ? `${text}. To go on, run swarm with ${flags}`
     : `${text}. This command is too old to accept that. Upgrade swarm-ts where it runs`;
-
-class QuestionError extends SwarmError {
-  readonly questions: readonly Question[];
-
-  constructor(questions: readonly Question[]) {
-    const code = questions[0]?.code ?? '';
-    super(isQuestionCode(code) ? code : 'CALLER_TOO_OLD', questions.map(describeQuestion).join('\n'));
-    this.questions = questions;
-  }
 }
 
 /** The error has the code of the first question, and a line for each code. */
-export const createQuestionError = (questions: readonly Question[]): SwarmError =>
-  new QuestionError(mergeQuestions(questions));
-
-/**
- * Returns the questions that an error asks. An error from another process has only its code and message, so its
- * questions name no objects.
- */
-export function listAskedQuestions(error: unknown): readonly Question[] {
-  if (error instanceof QuestionError) return error.questions;
-  if (!(error instanceof SwarmError) || !QUESTION_CODES.some((code) => hasCode(error, code))) return [];
-  return error.message.split('\n').flatMap((line) =>
-    QUESTION_CODES.flatMap((code) => {
-      const advice = swarmError(code, { changes: '' }).message;
-      return line.endsWith(advice) ? createQuestion(code, [], line.slice(0, -advice.length)) : [];
-    }),
-  );
+export function createQuestionError(asked: readonly Question[]): SwarmError {
+  const questions = mergeQuestions(asked);
+  const code = questions[0]?.code ?? '';
+  const message = questions.map(describeQuestion).join('\n');
+  return new SwarmError(isQuestionCode(code) ? code : 'CALLER_TOO_OLD', message, { questions });
 }
+
+/** Throws an error with the questions that lack a consent. */
+export function checkAnswered(questions: readonly Question[], consent: ConsentOptions): void {
+  const open = questions.filter((question) => !isAnswered(question, consent));
+  if (open.length > 0) throw createQuestionError(open);
+}
+
+export const listAskedQuestions = (error: unknown): readonly Question[] =>
+  error instanceof SwarmError ? error.questions : [];

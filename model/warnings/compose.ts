@@ -144,6 +144,6 @@ function listRunningProjectRisks(
     (resource) => resource.kind !== 'port' && !resource.isReadOnly && isOwnData(resource),
   );
   return writesSameData || duplicates.length > 0
-    ? [createQuestion('COMPOSE_RUNNING', [name], text)]
+    ? [createQuestion('COMPOSE_RUNNING', [name], text, [writesSameData])]
     : [createWarning('compose_shares_resource', text)];
 }

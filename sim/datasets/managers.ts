@@ -56,8 +56,7 @@ export class Managers {
       const questions: string[] = [...new Set(risks.questions.map(({ code }) => code))];
       if (actor === 'rollback' && questions.length > 0) return undefined;
       const origin = {
-        acceptsOlderData: questions.includes('OLDER_DATA'),
-        acceptsEmptyData: questions.includes('EMPTY_DATA'),
+        accept: questions,
         isAutomatic: actor === 'rollback',
         revisionChange: change,
       };
@@ -70,7 +69,7 @@ export class Managers {
   /** `swarm service update --accept-older-data`. */
   accept(store: StoreState, now: Millis): StoreState {
     return this.#cacheStore(store, `accept ${now}`, () =>
-      this.#write(store, must(store.services[0], 'a service').spec, { acceptsOlderData: true }, now),
+      this.#write(store, must(store.services[0], 'a service').spec, { accept: ['OLDER_DATA'] }, now),
     );
   }
 

@@ -69,8 +69,8 @@ async function withSet(
       downtimes: [],
       warnings: ['the volume cache is not in the set', ...older_data, ...empty_data],
       questions: [
-        ...older_data.map((text) => ({ code: 'OLDER_DATA', objects: ['shop_db'], text })),
-        ...empty_data.map((text) => ({ code: 'EMPTY_DATA', objects: ['shop_db'], text })),
+        ...older_data.map((text) => ({ code: 'OLDER_DATA', objects: ['shop_db'], text, consents: [] })),
+        ...empty_data.map((text) => ({ code: 'EMPTY_DATA', objects: ['shop_db'], text, consents: [] })),
       ],
       replaces: replaces(request),
       operation_id: begins ? 'op' : '',
@@ -205,7 +205,7 @@ test('backup sets: a restore onto older data outside the set begins with that lo
     [losses[0], warnings.includes(loss), begun[0]?.accepted?.values],
     [loss, false, ['OLDER_DATA=shop_db']],
   );
-  assert.match(command, / --accept-older-data$/);
+  assert.match(command, / --accept older-data=shop_db$/);
 });
 
 test('backup sets: a restore that leaves data behind begins with that loss, and has its consent', async (t) => {
@@ -216,5 +216,5 @@ test('backup sets: a restore that leaves data behind begins with that loss, and 
     [losses[0], warnings.includes(loss), begun[0]?.accepted?.values],
     [loss, false, ['EMPTY_DATA=shop_db']],
   );
-  assert.match(command, / --accept-empty-data$/);
+  assert.match(command, / --accept empty-data=shop_db$/);
 });

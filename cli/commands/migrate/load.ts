@@ -3,7 +3,7 @@ import { Option } from 'commander';
 import { getErrorMessage, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { encodeConsent, type ConsentOptions } from '../../../model/questions/consent.js';
-import { QUESTION_CODES } from '../../../model/questions/question.js';
+import { QUESTION_CODES } from '../../../lib/errors/questions.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';

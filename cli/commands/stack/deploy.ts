@@ -66,7 +66,7 @@ If that fails, no service is changed. With --rehearse, the same holds unless the
 becomes healthy on a restored copy of that backup.
 
 A deploy that would leave data behind for an empty volume or folder asks first. In a script, it
-needs --accept-empty-data.
+needs the --accept that the error names.
 
 With --build, no registry is needed. Each image is named by its files and settings, so a build
 with the same result restarts no task.

@@ -1,6 +1,6 @@
 import type { BuildLimits } from '../../../model/follow/build-calls.js';
-import { QUESTION_CODES } from '../../../model/questions/question.js';
 import { findDeploySources, NO_FINDINGS } from '../../../model/revision/sources.js';
+import { QUESTION_CODES } from '../../../lib/errors/questions.js';
 import { withBuiltImages, type NamedBuild, type ServiceBuild } from '../../../stackfiles/builds.js';
 import { fetchStackHistory } from '../../../client/history.js';
 import { checkPlan } from '../../../client/stack/deploy.js';

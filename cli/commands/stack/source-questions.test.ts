@@ -137,7 +137,7 @@ test('a mail server whose variables are all unset is no question, unlike one tha
 test('a commit asks about each unset variable, once', async (t) => {
   const { commit } = await startShop(t);
   const files = (suffix: string) => web(`environment: {A: "\${TITLE}${suffix}", B: "\${OPTIONAL:-}"}`);
-  assert.match(await commit(files('1'), 1), /"missing_consents": ?\[\s*"EMPTY_VARIABLE=TITLE"\s*\]/);
+  assert.match(await commit(files('1'), 1), /"missing_consents": ?\[\s*"EMPTY_VARIABLE=TITLE@\w+"\s*\]/);
   await commit(files('1'), 0, {}, ['EMPTY_VARIABLE=TITLE']);
   await commit(files('2'));
 });

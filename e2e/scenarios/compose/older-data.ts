@@ -64,7 +64,7 @@ export class ConvertedShop extends DatabaseProject {
   /** Returns the status, which must name both locations. */
   async assertHeld(): Promise<string> {
     await this.assertWaits('shop_db', 'pending', 'older_data');
-    const status = await this.waitForStatus(/--accept-older-data/);
+    const status = await this.waitForStatus(/--accept older-data=/);
     this.assertNamesBoth(status);
     assert.deepEqual(await this.listServers(this.original), []);
     return status;
@@ -124,7 +124,7 @@ export async function recoverAfterConversion(cluster: Cluster, chapter: Chapter)
 
   await chapter('a user accepts the original folder, and no deploy hides the rows that follow', async () => {
     await shop.leaveAndRestore();
-    await shop.type(findAdvice(await shop.assertHeld(), 'swarm service update --accept-older-data'));
+    await shop.type(findAdvice(await shop.assertHeld(), 'swarm service update --accept older-data='));
     shop.revertLedger(shop.rowsInOriginal);
     const server = await shop.verifyAndWrite(shop.original, 'shop_db');
     const refusal = await shop.assertRefused('swarm stack deploy', 'OLDER_DATA');
@@ -155,7 +155,8 @@ export async function rollBackAcrossVolumes(cluster: Cluster, chapter: Chapter):
 
     const refusal = await project.assertRefused('swarm stack rollback books', 'OLDER_DATA');
     for (const text of [refusal, await project.type('! swarm service rollback books_db')])
-      for (const words of ['books_first', 'books_second', '--accept-older-data']) assert.ok(text.includes(words), text);
+      for (const words of ['books_first', 'books_second', '--accept older-data='])
+        assert.ok(text.includes(words), text);
     assert.equal(await project.verifyAndWrite(second, 'books_db'), server);
 
     await project.type('swarm stack rollback --accept-older-data books');

@@ -52,7 +52,7 @@ test('a plan notices the project of the real Docker Compose on another node', as
     const plan = await stack('plan', 'photos');
     assert.match(plan, otherName);
     assert.doesNotMatch(plan, /still runs/);
-    await assert.rejects(stack('deploy', 'photos'), /--accept-empty-data/);
+    await assert.rejects(stack('deploy', 'photos'), /--accept empty-data=/);
   });
 
   await chapter("under the folder's name, the stack takes over the data", async () => {

@@ -119,7 +119,7 @@ test('a followed branch reaches nothing outside its checkout, and says why it ca
   await chapter('a commit that would leave ./data behind waits for consent', async () => {
     await cluster.swarm('exec', 'shop_store', 'sh', '-c', 'echo an order >/data/orders');
     await git.push('Rename the folder', { 'compose.yaml': SHOP_FILES['compose.yaml'].replace('./data', './dta') });
-    assert.doesNotMatch(await expectFailure(/waits for consent[^]*\.\/dta[^]*--approve \w{7}/), /--accept-/);
+    assert.doesNotMatch(await expectFailure(/waits for consent[^]*\.\/dta[^]*--approve \w{7}/), /--accept/);
     assert.match((await cluster.trySwarm('status')).stdout, /a commit of stack shop waits for consent/);
     await cluster.swarm('update', '--alert-delay', '1s');
     await until('an alert has the question', async () =>

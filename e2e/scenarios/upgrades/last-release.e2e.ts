@@ -151,7 +151,7 @@ test('upgrade: a laptop upgrades a cluster of the last release, and no request f
 
   await chapter('the record of the data still refuses a mistyped volume', async () => {
     const mistyped = STACK.replace("'data:/data'", "'dta:/data'").replace('data: {}', 'dta: {}');
-    await assert.rejects(deploy(mistyped), /shop_data[^]*--accept-empty-data/);
+    await assert.rejects(deploy(mistyped), /shop_data[^]*--accept empty-data=/);
     await allRun(build);
   });
 

@@ -5,6 +5,7 @@ import { ROLE_NAMES } from './steps/access.js';
 import { CLUSTER_DEFAULTS, INGRESS_NETWORK } from './steps/cluster.js';
 import { FOLDER_VERSIONS, FORMER_STANDBYS, PASSWORD_EXPOSURES } from './steps/data.js';
 import { POLL_INTERVALS, STOP_PAUSES } from './steps/follows.js';
+import { REVISION_CONSENTS } from './steps/revisions.js';
 import { toStateMigration } from './steps/services.js';
 import { SHARED_CACHES } from './steps/sharing.js';
 import { DOWN_TIMES, INCIDENT_TITLES, REASON_CODES, STATUS_LENGTHS } from './steps/statuses.js';
@@ -33,4 +34,5 @@ export const MIGRATIONS: readonly Migration[] = [
   // 0.26.0, at level 25
   SHARED_CACHES,
   RAW_TARGET_ERRORS,
+  REVISION_CONSENTS,
 ];

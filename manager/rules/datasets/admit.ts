@@ -4,12 +4,25 @@ import { getServiceMounts, keepsFiles } from '../../../model/dataset/service-mou
 import { describeLackedData } from '../../../model/dataset/text.js';
 import { listOwnUses, type DataUse } from '../../../model/dataset/use.js';
 import { hasSameDirectories, isSameLocation, listWritableMounts } from '../../../model/directories/write-records.js';
+import { formatConsentFlags } from '../../../model/questions/consent.js';
+import type { Question } from '../../../model/questions/question.js';
 import type { TaskError } from '../../../model/reasons.js';
 import type { Service, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
+import { askAboutLackedData } from './questions.js';
 
 /** Returns the data for which the service's next tasks wait. */
 export const findAwaitedData = (view: StoreView, service: Service): LackedData[] => findLackedData(view, service);
+
+export const askAboutAwaitedData = (view: StoreView, service: Service): Question[] =>
+  askAboutLackedData(view, service.spec, findAwaitedData(view, service));
+
+/** Returns a text for each directory for which the service's next tasks wait. */
+export function describeAwaitedData(view: StoreView, service: Service): string[] {
+  const awaited = findAwaitedData(view, service);
+  const flags = formatConsentFlags(askAboutLackedData(view, service.spec, awaited));
+  return awaited.map((lacked) => describeLackedData({ view }, lacked, service.spec, flags));
+}
 
 const hasServiceDirectories = ({ spec }: Service, task: Task): boolean =>
   hasSameDirectories(spec, { ...spec, task_template: task.spec });
@@ -20,9 +33,9 @@ const hasServiceDirectories = ({ spec }: Service, task: Task): boolean =>
  */
 export function findOlderDataError(task: Task, view: StoreView): TaskError | undefined {
   const service = task.run ? undefined : view.services.get(task.service_id);
-  const [lacked] = service ? findAwaitedData(view, service) : [];
-  if (!service || !lacked || !hasServiceDirectories(service, task)) return undefined;
-  return { err: describeLackedData({ view }, lacked, service.spec), reason_code: 'older_data' };
+  const [err] = service ? describeAwaitedData(view, service) : [];
+  if (!service || !err || !hasServiceDirectories(service, task)) return undefined;
+  return { err, reason_code: 'older_data' };
 }
 
 /**

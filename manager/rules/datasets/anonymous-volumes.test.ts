@@ -23,7 +23,7 @@ test("anonymous volumes: a new mount that hides a folder of a slot's volume is a
     /volume uploads at \/data\/uploads hides the files .* volume a{64} on h1/,
   );
   assert.deepEqual([shop.plan(withMount('/uploads')), shop.plan(withMount('/data/cache'))], ['', '']);
-  await assert.rejects(shop.write(withMount('/data/uploads'), { acceptsEmptyData: false }), { code: 'EMPTY_DATA' });
+  await assert.rejects(shop.write(withMount('/data/uploads'), { accept: [] }), { code: 'EMPTY_DATA' });
   await shop.write(withMount('/data/uploads'));
   await c.settle(60_000);
   assert.deepEqual([c.shown('web'), shop.plan(withMount('/data/uploads', 'app:2'))], ['running on h1', '']);
@@ -63,7 +63,7 @@ test("anonymous volumes: another data folder in a slot's volume is asked about, 
   assert.equal(shop.plan(first), '');
   assert.match(shop.plan(withFolder('/elsewhere')), /would run without its data/);
   assert.match(shop.plan(second), /new volume a{64} \(data folder next\) .* starts empty/);
-  await assert.rejects(shop.write(second, { acceptsEmptyData: false }), { code: 'EMPTY_DATA' });
+  await assert.rejects(shop.write(second, { accept: [] }), { code: 'EMPTY_DATA' });
   await shop.write(second);
   await c.settle(60_000);
   assert.deepEqual([shop.plan(second), shop.listRefused([first])], ['', ['user', 'rollback']]);

@@ -10,10 +10,16 @@ import {
   type Rebinding,
 } from '../../../model/dataset/rebind.js';
 import { differInCommonData } from '../../../model/dataset/split.js';
-import { describeLackedData, explainLeftData } from '../../../model/dataset/text.js';
+import { explainLeftData } from '../../../model/dataset/text.js';
 import { listOwnUses, type DataUse } from '../../../model/dataset/use.js';
-import { CONSENT_FLAGS } from '../../../model/questions/consent.js';
-import { createQuestion, createQuestionError, type Question } from '../../../model/questions/question.js';
+import {
+  createObjectConsent,
+  formatConsentFlags,
+  isAccepted,
+  isAnswered,
+  type ConsentOptions,
+} from '../../../model/questions/consent.js';
+import { checkAnswered, type Question } from '../../../model/questions/question.js';
 import type { TaskError } from '../../../model/reasons.js';
 import { isSameTaskTemplate } from '../../../model/revision/version.js';
 import { keepsStableVersion } from '../../../model/service/canary.js';
@@ -23,9 +29,10 @@ import { createWarning } from '../../../model/warnings/warning.js';
 import type { DataProblem } from '../../../proto/gen/swarm/v1/DataProblem.js';
 import type { Service, ServiceSpec, Task } from '../../../proto/types.js';
 import type { StoreMoment, StoreView } from '../../store/types.js';
-import { findAwaitedData } from './admit.js';
+import { askAboutAwaitedData, describeAwaitedData, findAwaitedData } from './admit.js';
 import { findLeftAnonymousFolders } from './anonymous-folders.js';
 import { describeOlderDatabase, findOlderDatabases } from './older-databases.js';
+import { askAboutLeftData, createDataQuestion } from './questions.js';
 
 export interface DataRisks {
   questions: Question[];
@@ -60,10 +67,8 @@ export function findDataRisks(moment: StoreMoment, proposed: ProposedServices, a
     const stored = view.services.byName(spec.name);
     if (!stored) continue;
     risks.questions.push(...askAboutDatabases(view, stored, spec, actor, proposed.specs));
-    for (const lacked of changesMounts(stored.spec, spec) ? [] : findAwaitedData(view, stored))
-      risks.warnings.push(
-        toDataWarning(createWarning('older_data_awaits_consent', describeLackedData({ view }, lacked, spec))),
-      );
+    for (const text of changesMounts(stored.spec, spec) ? [] : describeAwaitedData(view, stored))
+      risks.warnings.push(toDataWarning(createWarning('older_data_awaits_consent', text)));
   }
   return risks;
 }
@@ -72,7 +77,7 @@ function listRisks(moment: StoreMoment, { findings }: Pick<Rebinding, 'findings'
   const risks: DataRisks = { questions: [], warnings: [] };
   for (const finding of findings) {
     const [code, text] = [getConsentCode(moment.view, finding), explainLeftData(moment, finding)];
-    if (code) risks.questions.push(createQuestion(code, [finding.spec.name], text));
+    if (code) risks.questions.push(askAboutLeftData(moment.view, code, finding, text));
     else if (finding.kind === 'older_files') risks.warnings.push(toDataWarning(createWarning('older_files', text)));
     else risks.warnings.push(toDataWarning(createWarning('data_may_be_left', text)));
   }
@@ -92,13 +97,32 @@ const askAboutDatabases = (
 ): Question[] =>
   findOlderDatabases(view, stored, spec, others)
     .filter(({ hasServed }) => hasServed || actor === 'user')
-    .map((database) => createQuestion('OLDER_DATA', [spec.name], describeOlderDatabase(database)));
+    .map((database) =>
+      createDataQuestion(view, 'OLDER_DATA', spec, describeOlderDatabase(database), [database.newer, database.older]),
+    );
 
-export interface DataOrigin {
-  /** The user accepts that the service starts on older data than it last wrote. */
-  acceptsOlderData?: boolean | undefined;
-  /** The user accepts that it starts without its data. */
-  acceptsEmptyData?: boolean | undefined;
+/**
+ * Whether a user accepts that the service starts on older data: by the answer to a question in `asked` if its
+ * directories change, and otherwise by that for the data which its tasks await.
+ */
+export function acceptsOlderData(
+  view: StoreView,
+  spec: ServiceSpec,
+  asked: readonly Question[],
+  consent: ConsentOptions,
+): boolean {
+  if (!consent.accept?.length) return false;
+  if (isAccepted(createObjectConsent('OLDER_DATA', spec.name), consent)) return true;
+  const stored = view.services.byName(spec.name);
+  return (stored && !changesMounts(stored.spec, spec) ? askAboutAwaitedData(view, stored) : asked)
+    .filter(({ code, objects }) => code === 'OLDER_DATA' && objects.includes(spec.name))
+    .some((question) => isAnswered(question, consent));
+}
+
+/** For a write that is only tried, or whose loss of data a user has accepted in another way. */
+export const ANY_DATA_CONSENT = { accept: ['OLDER_DATA', 'EMPTY_DATA'] } as const satisfies ConsentOptions;
+
+export interface DataOrigin extends ConsentOptions {
   /** The leader rolls back without a user's request. */
   isAutomatic?: boolean | undefined;
   /** The whole change of which this is a step. It was checked when it began. */
@@ -110,7 +134,7 @@ export function withDataBinding(
   moment: StoreMoment,
   stored: Service | undefined,
   next: Service,
-  { acceptsOlderData = false, acceptsEmptyData = false, isAutomatic = false, revisionChange }: DataOrigin,
+  { accept, isAutomatic = false, revisionChange }: DataOrigin,
 ): Service {
   const { view } = moment;
   const { spec } = next;
@@ -120,20 +144,23 @@ export function withDataBinding(
     ...revisionChange,
     specs: [spec, ...(revisionChange?.specs ?? []).filter(({ name }) => name !== spec.name)],
   };
-  const rebinding = changesMounts(stored?.spec, spec)
-    ? rebind(view, proposed, actor, proposeEpoch(moment, acceptsOlderData), spec.name)
-    : undefined;
+  const bind = (hasConsent: boolean): Rebinding | undefined =>
+    changesMounts(stored?.spec, spec)
+      ? rebind(view, proposed, actor, proposeEpoch(moment, hasConsent), spec.name)
+      : undefined;
+  const rebinding = bind(false);
   // Between the steps of a revision, a database may still have the directory that it is to leave.
-  const open = [
+  const asked = [
     ...(rebinding ? listRisks(moment, rebinding).questions : []),
     ...(stored && !revisionChange ? askAboutDatabases(view, stored, spec, actor) : []),
     ...(revisionChange ? [] : askAboutAnonymousFolders(moment, spec)),
-  ].filter(({ code }) => !(code === 'OLDER_DATA' ? acceptsOlderData : acceptsEmptyData || revisionChange));
-  if (open.length > 0) throw createQuestionError(open);
+  ].filter(({ code }) => code === 'OLDER_DATA' || !revisionChange);
+  checkAnswered(asked, { accept });
 
-  const binding = rebinding?.bindings.get(spec.name);
-  if (stored && acceptsOlderData && (binding || findAwaitedData(view, stored).length > 0))
+  const givesUp = acceptsOlderData(view, spec, asked, { accept });
+  if (stored && givesUp && (rebinding || findAwaitedData(view, stored).length > 0))
     return { ...next, ...giveUpLackedData(view, stored, proposeEpoch(moment, true)) };
+  const binding = (givesUp ? bind(true) : rebinding)?.bindings.get(spec.name);
   return binding ? { ...next, ...binding } : next;
 }
 
@@ -182,10 +209,10 @@ export function checkStackRollback(
 ): void {
   const { questions } = findDataRisks(moment, proposed, 'rollback');
   if (questions.length === 0) return;
-  const flags = Object.entries(CONSENT_FLAGS).filter(([code]) => questions.some((question) => question.code === code));
   throw swarmError('ROLLBACK_NEEDS_CONSENT', {
     ...target,
     changes: questions.map(({ text }) => text).join('. '),
-    flags: flags.map(([, flag]) => flag).join(' '),
+    // A user who rolls back is asked about more than the leader is.
+    command: ['swarm stack rollback', formatConsentFlags(findDataRisks(moment, proposed).questions)].join(' ').trim(),
   });
 }

@@ -188,17 +188,17 @@ test('empty data: a switch to a folder that another stack has used through a sym
 
 test('empty data: the managers refuse a deploy whose command has not asked', async () => {
   const { cluster } = await startShop(app('db', 'old'));
-  const deploy = (accept_empty_data: boolean) =>
+  const deploy = (...values: string[]) =>
     new StackApi(cluster.options).deploy(
       getCodec<object, DeployStackRequest>('DeployStackRequest').canonical({
         stack: 'shop',
         id: 'request',
         services: [{ spec: app('store', 'new') }],
-        accept_empty_data,
+        accepted: { values },
       }),
     );
-  await assert.rejects(deploy(false), { code: 'EMPTY_DATA', message: /volume old of db .*--accept-empty-data$/ });
-  assert.equal((await deploy(true))?.request_id, 'request');
+  await assert.rejects(deploy(), { code: 'EMPTY_DATA', message: /volume old of db .*--accept empty-data=\w+@\w+$/ });
+  assert.equal((await deploy('EMPTY_DATA'))?.request_id, 'request');
 });
 
 test('empty data: folders that a deploy converts to volumes keep their data', async () => {
@@ -374,7 +374,11 @@ test('empty data: an automatic rollback may leave only what a release has writte
     const check = () =>
       checkStackRollback(shop.moment, { specs: [flat], remove_services: [] }, { stack: 'shop', revision: 1 });
     if (evidence === 'changed') check();
-    else assert.throws(check, { code: 'ROLLBACK_NEEDS_CONSENT', message: /rollback --accept-empty-data shop 1"$/ });
+    else
+      assert.throws(check, {
+        code: 'ROLLBACK_NEEDS_CONSENT',
+        message: /rollback --accept empty-data=\w+@\w+ shop 1"$/,
+      });
   }
 });
 
@@ -430,8 +434,8 @@ test('empty data: the managers refuse an update, unless it has consent or the ne
   shop.hosts.put('files', ['h1:/srv/db', 'h1:/srv/copy']);
   await shop.run(app('db', '/srv/db'), 'served');
   const api = new ServiceApi(shop.cluster.options);
-  const update = (spec: ServiceSpec, accept_empty_data = false) => {
-    const request = { ref: 'db', version: api.get('db').version.index, spec, accept_empty_data };
+  const update = (spec: ServiceSpec, ...values: string[]) => {
+    const request = { ref: 'db', version: api.get('db').version.index, spec, accepted: { values } };
     const options = { ...shop.hosts.options, store: shop.cluster.options.store };
     return writeWithFreshHostPaths(options, [spec], new AbortController().signal, (refresh) =>
       api.update({ ...request, rollback: false, registry_auth_from: 'spec', note_reapplied: false }, '', refresh),
@@ -440,7 +444,7 @@ test('empty data: the managers refuse an update, unless it has consent or the ne
   await assert.rejects(update(app('db', '/srv/new')), { code: 'EMPTY_DATA', message: /folder \/srv\/db on h1\. / });
   await update(app('db', '/srv/copy'));
   await assert.rejects(update(app('db', 'volume')), { code: 'EMPTY_DATA' });
-  await update(app('db', 'volume'), true);
+  await update(app('db', 'volume'), 'EMPTY_DATA');
 });
 
 test('empty data: a volume that was filled as advised needs no consent, although it has no record', async () => {

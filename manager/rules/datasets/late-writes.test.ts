@@ -7,7 +7,7 @@ import { Shop } from '../../testing/shop.js';
 import { specOf, type SpecOverrides } from '../../testing/volume-cluster.js';
 import { buildServiceRestoration } from '../specs/service-writes.js';
 import { findAwaitedData } from './admit.js';
-import { mayRollBackTo } from './changes.js';
+import { ANY_DATA_CONSENT, mayRollBackTo } from './changes.js';
 
 function service(name: string, lines: string[], more: SpecOverrides = {}): ServiceSpec {
   const mounts = lines.map((line) => {
@@ -42,7 +42,7 @@ async function writeLate(
 test('late writes: the next task waits until a user accepts the loss', async () => {
   const shop = await writeLate(withMount('up:/data/up'));
   assert.ok(isHeld(shop));
-  await shop.write(FLAT, { acceptsOlderData: true });
+  await shop.write(FLAT, ANY_DATA_CONSENT);
   assert.ok(!isHeld(shop));
 });
 

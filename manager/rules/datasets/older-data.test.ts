@@ -8,7 +8,7 @@ import type { ServiceSpec } from '../../../proto/types.js';
 import { simulateChanges } from '../../services/scheduler/preview.js';
 import { app, Shop } from '../../testing/shop.js';
 import { specOf } from '../../testing/volume-cluster.js';
-import { mayContinueWith, mayRollBackTo } from './changes.js';
+import { ANY_DATA_CONSENT, mayContinueWith, mayRollBackTo } from './changes.js';
 
 const ON_PORT = { endpoint_spec: { ports: [{ target_port: 80, published_port: 80, publish_mode: 'host' as const }] } };
 
@@ -38,7 +38,7 @@ test('older data: a running Redis counts as written, since it saves when it stop
   await shop.run(redis('first'), 'served');
   await shop.run(redis('second'), 'unwritten');
   assert.deepEqual(shop.listRefused([redis('first')]), ['user', 'rollback']);
-  await shop.write(redis('first'), { acceptsOlderData: true });
+  await shop.write(redis('first'), ANY_DATA_CONSENT);
   await shop.report('second', { in_use: false }, 'served');
   await shop.cluster.settle(60_000);
   assert.match(shop.cluster.shown('store'), /^running on h\d$/);
@@ -148,7 +148,7 @@ test('older data: a task waits if restored managers have lost a mount beside its
   assert.match(shop.plan(before), /has since used the volume files .* mount the volume files at \/uploads\./);
   assert.deepEqual(shop.listRefused([after]), []);
 
-  await shop.write(before, { acceptsOlderData: true });
+  await shop.write(before, ANY_DATA_CONSENT);
   await shop.cluster.settle(60_000);
   assert.match(shop.cluster.shown('web'), /^running on h\d$/);
 });
@@ -231,7 +231,7 @@ test('older database: calling it again needs consent, however the service names 
     const message = /^site would get older data from the volume first of db, .* the volume second of mydb/;
     assert.match(shop.plan(from), message);
     await assert.rejects(shop.write(from), { code: 'OLDER_DATA', message });
-    await shop.write(from, { acceptsOlderData: true });
+    await shop.write(from, ANY_DATA_CONSENT);
     await assert.rejects(shop.write(to), { code: 'OLDER_DATA' }, 'the writes since the return count too');
   }
 });

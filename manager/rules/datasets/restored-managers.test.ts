@@ -6,6 +6,7 @@ import type { WriteRecordInput } from '../../../proto/gen/swarm/v1/WriteRecord.j
 import { report } from '../../testing/database-servers.js';
 import { buildTestHealth } from '../../testing/health.js';
 import { app, Shop } from '../../testing/shop.js';
+import { ANY_DATA_CONSENT } from './changes.js';
 import { listDataServices, observeServices } from './view.js';
 
 const served = (service: string, volume: string, epoch: number): WriteRecordInput => ({
@@ -36,7 +37,7 @@ test('restored managers: a renamed service with a new volume waits once the old 
   const shop = await deployEarly('second', served('db', 'first', 5000));
   assert.equal(shop.cluster.shown('postgres'), 'pending: older_data');
   assert.match(shop.cluster.task('postgres').status.err, /db has since used the volume first on h1/);
-  await shop.write(app('postgres', 'second'), { acceptsOlderData: true });
+  await shop.write(app('postgres', 'second'), ANY_DATA_CONSENT);
   assert.match(shop.cluster.shown('postgres'), /^running/);
 });
 
@@ -46,7 +47,10 @@ test('restored managers: status offers to give up the newer data only if the tas
     buildTestHealth(cluster)
       .troubles.map(({ advice }) => advice)
       .join('\n');
-  assert.match(findAdvice(), /To go on without it, use "swarm service update --accept-older-data postgres"/);
+  assert.match(
+    findAdvice(),
+    /To go on without it, use "swarm service update --accept older-data=postgres@\w+ postgres"/,
+  );
   for (const id of ['h1', 'h2', 'h3']) await cluster.setSpec(id, { availability: 'pause' });
   assert.match(findAdvice(), /To go on with the newer data, .*would not help: postgres would still wait/);
   assert.doesNotMatch(findAdvice(), /--accept/);

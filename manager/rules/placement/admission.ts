@@ -7,7 +7,8 @@ import { findLackedData } from '../../../model/dataset/admit.js';
 import { changesMounts } from '../../../model/dataset/comparison.js';
 import { hasDirectories } from '../../../model/dataset/observe.js';
 import { groupWriteRecords, locateHostPath } from '../../../model/dataset/reports.js';
-import { describeLackedData } from '../../../model/dataset/text.js';
+import { createQuestionError } from '../../../model/questions/question.js';
+import { askAboutLackedData } from '../datasets/questions.js';
 import { listServiceKeys } from '../../../model/dataset/use.js';
 import { listDirectoryWriters, listWriters } from '../../../model/dataset/writers.js';
 import { getNodeName } from '../../../model/node/name.js';
@@ -94,9 +95,9 @@ function checkService(view: StoreView, draft: StoreView, next: Service): void {
   if (!stored || !changesMounts(stored.spec, next.spec)) return;
   // Only `rebind` gives data up, and it begins an epoch.
   const gives_up_no_data = next.gives_up_no_data || next.data_epoch <= stored.data_epoch;
-  const [lacked] = findLackedData(draft, { ...next, gives_up_no_data });
-  if (lacked && findLackedData(view, stored).length === 0)
-    throw swarmError('OLDER_DATA', { changes: describeLackedData({ view }, lacked, next.spec) });
+  const lacked = findLackedData(draft, { ...next, gives_up_no_data });
+  if (lacked.length > 0 && findLackedData(view, stored).length === 0)
+    throw createQuestionError(askAboutLackedData(view, next.spec, lacked));
 }
 
 /**

@@ -281,12 +281,12 @@ test('directories: after a switch that the store has lost, the task waits until 
   assert.equal(c.shown('db'), 'pending: older_data');
   const proposed = { specs: [specOf('db', server('old'))], remove_services: [] };
   const { warnings } = findDataRisks({ view: c.view, now: c.clock.now() }, proposed);
-  assert.match(warnings.map(({ text }) => text).join(), /^db would get older data .* --accept-older-data db"$/);
+  assert.match(warnings.map(({ text }) => text).join(), /^db would get older data .* --accept older-data=db@\w+ db"$/);
   const stored = c.view.services.byName('db')!;
-  const accept = (acceptsOlderData: boolean) =>
-    buildServiceUpdate({ view: c.view, now: c.clock.now() }, stored, stored.spec, { acceptsOlderData });
-  assert.deepEqual(accept(false), []);
-  await c.change(...accept(true));
+  const accept = (consent: string) =>
+    buildServiceUpdate({ view: c.view, now: c.clock.now() }, stored, stored.spec, { accept: [consent] });
+  assert.deepEqual(accept('OLDER_DATA=web'), []);
+  await c.change(...accept('OLDER_DATA=db'));
   assert.equal(c.shown('db'), 'running on h1');
 });
 

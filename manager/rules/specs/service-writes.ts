@@ -8,7 +8,7 @@ import { SwarmError, swarmError } from '../../../lib/errors.js';
 import { isServiceHeldAtGate } from '../../../model/app-upgrade/state.js';
 import { DOCKER_SEMANTICS_LEVEL } from '../../../model/features/levels.js';
 import { STACK_LABEL } from '../../../model/labels.js';
-import { isQuestionCode } from '../../../model/questions/question.js';
+import { isAnswered } from '../../../model/questions/consent.js';
 import { isSameVersion, buildRollbackSpec } from '../../../model/revision/version.js';
 import { withAllRoutes } from '../../../model/route/service-routes.js';
 import { isJob, isNewRun } from '../../../model/service/mode.js';
@@ -18,7 +18,7 @@ import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.j
 import { makeService, makeServiceSpec, isSameMessage } from '../../../proto/objects.js';
 import type { Service, ServiceSpec } from '../../../proto/types.js';
 import type { StoreChange, StoreMoment } from '../../store/types.js';
-import { findAwaitedData } from '../datasets/admit.js';
+import { askAboutAwaitedData } from '../datasets/admit.js';
 import type { DataOrigin } from '../datasets/changes.js';
 import { getClusterLevel } from '../objects/levels.js';
 import { CLEARED_VERSION_HISTORY } from '../objects/versions.js';
@@ -102,7 +102,7 @@ export function buildServiceUpdate(
   const change = computeUpdate(moment, stored, withStoredIds(moment.view, spec));
   const origin = { ...options, cause: 'updated' } as const;
   if (change) return buildWrites(moment, stored, { ...change, ...(options.skipsRun && SKIPPED_RUN) }, origin);
-  const acceptsPendingData = options.acceptsOlderData && findAwaitedData(moment.view, stored).length > 0;
+  const acceptsPendingData = askAboutAwaitedData(moment.view, stored).some((question) => isAnswered(question, options));
   const skipsPendingBackup = options.skipsBackup && isServiceHeldAtGate(stored);
   return acceptsPendingData || skipsPendingBackup ? buildRevisionedWrites(moment, stored, stored, origin) : [];
 }
@@ -146,7 +146,7 @@ export function buildRevisionRollback(
   try {
     return buildServiceRestoration(moment, stored, revision.spec, { ...options, restores: number });
   } catch (error) {
-    if (!(error instanceof SwarmError) || isQuestionCode(error.code)) throw error;
+    if (!(error instanceof SwarmError) || error.questions.length > 0) throw error;
     throw swarmError('SERVICE_REVISION_UNUSABLE', { name, number, why: error.message }, { cause: error });
   }
 }

@@ -81,7 +81,7 @@ export class CommandDraft {
       case 'rollback':
         return void this.losses.push(...draftRollback(moment, command, (changes) => this.#write(changes)));
       case 'service update': {
-        const { removedConstraints: removed = [], acceptsOlderData } = command;
+        const { removedConstraints: removed = [], accept } = command;
         const stored = resolveService(draft, command.service);
         const { placement, ...template } = stored.spec.task_template;
         const constraints = placement?.constraints.filter((each) => !removed.includes(each)) ?? [];
@@ -89,7 +89,7 @@ export class CommandDraft {
           ...stored.spec,
           task_template: { ...template, placement: placement && { ...placement, constraints } },
         };
-        return this.#write(buildServiceUpdate(moment, stored, spec, { author: '', acceptsOlderData }));
+        return this.#write(buildServiceUpdate(moment, stored, spec, { author: '', accept }));
       }
     }
   }

@@ -1,10 +1,10 @@
 /** Makes the writes of an advised rollback, with consent to all that it asks about data. */
-import { swarmError } from '../../../lib/errors.js';
+import { SwarmError, swarmError } from '../../../lib/errors.js';
 import type { AdvisedCommand } from '../../../model/advice/trials.js';
 import type { ProposedServices } from '../../../model/dataset/comparison.js';
 import { findRollbackTarget, hasRevisionFailed } from '../../../model/revision/stack-history.js';
 import { sortForDeploy } from '../../../model/stack/deploy-order.js';
-import { findDataRisks } from '../../rules/datasets/changes.js';
+import { ANY_DATA_CONSENT, findDataRisks } from '../../rules/datasets/changes.js';
 import { resolveService } from '../../rules/objects/resolve.js';
 import { findLaterVersion } from '../../rules/specs/later-version.js';
 import { buildRevisionRollback, buildServiceRollback } from '../../rules/specs/service-writes.js';
@@ -25,14 +25,14 @@ export const draftRollback = (moment: StoreMoment, rollback: Rollback, write: Dr
 function listQuestions(moment: StoreMoment, proposed: ProposedServices, isStackRollback: boolean): string[] {
   for (const spec of proposed.specs) {
     const later = findLaterVersion(moment.view, spec, proposed.specs, isStackRollback);
-    if (later) throw swarmError('EARLIER_IMAGE', { changes: `${spec.name}: ${later.risk}` });
+    if (later) throw new SwarmError('EARLIER_IMAGE', `${spec.name}: ${later.risk}`);
   }
   return findDataRisks(moment, proposed).questions.map(({ text }) => text);
 }
 
 function draftServiceRollback(moment: StoreMoment, { service, revision }: Rollback, write: DraftWriter): string[] {
   const stored = resolveService(moment.view, service);
-  const consent = { author: '', acceptsOlderData: true, acceptsEmptyData: true };
+  const consent = { author: '', ...ANY_DATA_CONSENT };
   const changes = revision
     ? buildRevisionRollback(moment, stored, revision, consent)
     : buildServiceRollback(moment, stored, consent);
@@ -61,7 +61,7 @@ function draftStackRollback(moment: StoreMoment, { stack, revision: number }: Ro
     ...buildRevisionContent({ removed, changed: sortForDeploy(changed) }, live, 'rolled_back'),
     restores: target.number,
     request_id: 'trial',
-    accept_older_data: true,
+    consents: ['OLDER_DATA'],
   });
   for (const step of revision.steps) {
     const changes = applyStep({ ...moment, newId: () => `trial-${step.service}` }, revision, step);

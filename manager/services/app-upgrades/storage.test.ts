@@ -8,7 +8,7 @@ import { APP, createAppSpec, UpgradeWorld } from './testing/upgrade-world.js';
 
 await prepareVirtualTime();
 
-const CONSENT = { accept_empty_data: true, accept_older_data: true, skip_backup: true };
+const CONSENT = { accepted: { values: ['EMPTY_DATA', 'OLDER_DATA'] }, skip_backup: true };
 const OTHER = { mounts: ['shop_other'] };
 
 const listCodes = (world: UpgradeWorld, ...specs: ServiceSpec[]): string[] =>

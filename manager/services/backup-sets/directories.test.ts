@@ -36,7 +36,7 @@ test('a set from before a conversion needs consent, also after the stack was rem
   await hosts.cluster.change({ action: 'update', kind: 'node', object });
   const original = mounting(['/srv/db'], inStack('shop'));
   await assert.rejects(restore(hosts, original), { code: 'OLDER_DATA' });
-  for (const request of [{ dry_run: true }, { accept_older_data: true }])
+  for (const request of [{ dry_run: true }, { accepted: { values: ['OLDER_DATA'] } }])
     assert.match((await restore(hosts, original, request)).join(), /folder \/srv\/db on h1 .* volume data on h1/);
 });
 
@@ -105,7 +105,7 @@ test('a set that lacks a later mount needs consent if the service keeps data out
 
     const earlier = withMounts(database);
     await assert.rejects(restore(hosts, earlier), { code: 'EMPTY_DATA' });
-    for (const request of [{ dry_run: true }, { accept_empty_data: true }])
+    for (const request of [{ dry_run: true }, { accepted: { values: ['EMPTY_DATA'] } }])
       assert.match((await restore(hosts, earlier, request)).join(), /without its data at .* volume uploads on h/);
     assert.deepEqual(await restore(hosts, withMounts(database, uploads)), []);
     if (type === 'volume') assert.deepEqual(await restore(hosts, earlier, {}, [source]), []);

@@ -12,12 +12,13 @@ import { describeLeftData } from '../../../model/dataset/text.js';
 import { hasChanged, listDirectoryUses } from '../../../model/dataset/use.js';
 import { resolveDevice } from '../../../model/directories/directory.js';
 import type { TrackedMount } from '../../../model/directories/write-records.js';
-import { checkAnswered, decodeConsent } from '../../../model/questions/consent.js';
-import { createQuestion, type Question } from '../../../model/questions/question.js';
+import { decodeConsent } from '../../../model/questions/consent.js';
+import { checkAnswered, type Question } from '../../../model/questions/question.js';
 import type { RestoreStackRequest } from '../../../proto/gen/swarm/v1/RestoreStackRequest.js';
 import type { HostPathQueryOptions } from '../../data/host-paths/query-nodes.js';
 import { withFreshHostPaths } from '../../data/host-paths/preview.js';
 import { rebindServices } from '../../rules/datasets/changes.js';
+import { askAboutLeftData } from '../../rules/datasets/questions.js';
 import { findSharingProblems } from '../../rules/datasets/sharing-problems.js';
 import type { Store, StoreView } from '../../store/types.js';
 import { listStackServices } from '../deploys/stack.js';
@@ -57,7 +58,7 @@ export async function checkRestoreDirectories(
   // A user who restores a backup set accepts the older data in it, but not that in other directories.
   const questions = findings.flatMap((finding) => {
     const code = 'older' in finding && isInSet(finding.mount) ? undefined : getConsentCode(view, finding);
-    return code ? createQuestion(code, [finding.spec.name], describeLeftData(moment, finding)) : [];
+    return code ? askAboutLeftData(view, code, finding, describeLeftData(moment, finding)) : [];
   });
   const otherWriters = volumes.flatMap((placement) => askAboutOtherWriters(view, stack, placement));
   questions.push(...otherWriters);

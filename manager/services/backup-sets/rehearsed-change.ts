@@ -13,6 +13,8 @@ import type { StoreChange, StoreView } from '../../store/types.js';
 import { acceptDeploy } from '../deploys/request.js';
 import { collectConfinements, writeRevision } from '../deploys/revision.js';
 import { listStackServices, withLogin } from '../deploys/stack.js';
+import { ANY_DATA_CONSENT } from '../../rules/datasets/changes.js';
+import { encodeConsent } from '../../../model/questions/consent.js';
 import { listBackupSetVolumes, toBackupSetVolume, collectObjects } from './contents.js';
 import type { BindKinds } from './copy-binds.js';
 import { toCopyManifest, toCopyName } from './copy.js';
@@ -98,8 +100,7 @@ export function planCopyUpgrade(
     timeout: millisToNanos(limits.set_start_ms + limits.first_start_ms),
     skip_backup: true,
     // The original's deploy has passed these checks, or has the user's consent.
-    accept_older_data: true,
-    accept_empty_data: true,
+    ...encodeConsent(ANY_DATA_CONSENT),
   });
   const services = updates.map(({ service }) => service);
   return { creations: objects.creations, variables: objects.variables, services, request };

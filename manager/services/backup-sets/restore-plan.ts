@@ -33,6 +33,7 @@ import { formatNodeName } from '../../rules/volumes/find.js';
 import { createStoreDraft } from '../../store/draft.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 import { listStackServices } from '../deploys/stack.js';
+import { ANY_DATA_CONSENT } from '../../rules/datasets/changes.js';
 import { listImagesToKeep, listUnpulledImages } from './artifacts.js';
 import type { BindKinds } from './copy-binds.js';
 import { toCopyManifest } from './copy.js';
@@ -284,10 +285,7 @@ function checkServices({ view: stored, now }: ReconcileContext, stack: string, s
         `${spec.name} names a volume by its id, and would get a new one. Use "swarm volume restore"`,
       );
     withServiceContext(spec.name, () =>
-      buildServiceCreation({ view, now }, id, toValidatedSpec(spec), {
-        acceptsOlderData: true,
-        acceptsEmptyData: true,
-      }),
+      buildServiceCreation({ view, now }, id, toValidatedSpec(spec), ANY_DATA_CONSENT),
     );
     view.services.put(service);
   }

@@ -31,6 +31,8 @@ import { acceptDeploy } from '../deploys/request.js';
 import { collectConfinements, writeRevision } from '../deploys/revision.js';
 import { listStackServices } from '../deploys/stack.js';
 import { setStopped } from '../requests/stop-start.js';
+import { ANY_DATA_CONSENT } from '../../rules/datasets/changes.js';
+import { encodeConsent } from '../../../model/questions/consent.js';
 import { loadImages, unpackArtifacts } from './artifacts.js';
 import { waitForCopy } from './await-copy.js';
 import { getBackupSetRepository, listBackupSetsInRepository } from './catalog.js';
@@ -300,8 +302,7 @@ function createRestoreDeploy(
       set_variables: [],
       // Allow data that is older than what the services last used: the user has agreed to that by requesting the
       // restore, and the data is already replaced.
-      accept_older_data: true,
-      accept_empty_data: true,
+      ...encodeConsent(ANY_DATA_CONSENT),
       // The images belong to the restored data, so this is no upgrade.
       skip_backup: true,
     },

@@ -15,7 +15,7 @@ before(() => prepareVirtualTime());
 const count = (length: number): string[] => Array.from({ length }, (_, index) => `write ${index}`);
 
 async function restore(world: DefaultWorld, choice: { at: string } | { set: string }): Promise<string[]> {
-  await world.sets.beginRestore({ ...choice, accept_older_data: true });
+  await world.sets.beginRestore({ ...choice, accepted: { values: ['OLDER_DATA'] } });
   assert.match(await world.sets.result(), /^succeeded/);
   return world.sets.serving();
 }

@@ -10,8 +10,8 @@ import { limits } from '../../../lib/limits.js';
 import { allowAddedRoutes } from '../../../model/access/confinement-update.js';
 import { checkRenamesPruned } from '../../../model/directories/renames.js';
 import { STACK_LABEL } from '../../../model/labels.js';
-import { checkAnswered, decodeConsent, isAnyAccepted } from '../../../model/questions/consent.js';
-import type { Question } from '../../../model/questions/question.js';
+import { decodeConsent } from '../../../model/questions/consent.js';
+import { checkAnswered, type Question } from '../../../model/questions/question.js';
 import { sanitizeCommit } from '../../../model/revision/commit.js';
 import { listDockerServices } from '../../../model/revision/docker-services.js';
 import { validateRollbackWithin } from '../../../model/revision/rollback-within.js';
@@ -37,6 +37,7 @@ import { checkNotNegative, fieldError, withServiceContext } from '../../rules/va
 import { checkClusterRoutes } from '../../rules/validate/routes.js';
 import { withCreatedSecrets } from '../../store/draft.js';
 import type { StoreChange, StoreMoment, StoreView } from '../../store/types.js';
+import { listStepConsents, withReadableConsents } from './consents.js';
 import { checkConversion } from './conversion.js';
 import { planDefinitionUpdate, planSources, withDefinition } from './definitions.js';
 import { listChangedFolders, withFolders } from './folders.js';
@@ -136,6 +137,8 @@ export function acceptDeploy(
     restores === 0 || isRollForward(view, spec) ? spec : [],
   );
   const gate = request.skip_backup ? null : planUpgradeGate(view, possibleUpgrades, request.rehearse);
+  const consent = decodeConsent(request);
+  const dataQuestions = listDataQuestions(snapshot, request, work, liveServices);
   /**
    * `sources` are the files that the deploy has read, and `deployed_values` the variables' values. `routes_await` names
    * the services that must run before HTTP routes switch. `conversion` is set if the deploy copies host folders into
@@ -153,7 +156,12 @@ export function acceptDeploy(
       ? findRestoredValues(history, rollbackTarget)
       : recordDeployedValues(view, request, content.services, variableUpdate),
     request_id: id,
-    accept_older_data: isAnyAccepted(decodeConsent(request), 'OLDER_DATA'),
+    consents: listStepConsents(
+      view,
+      work.changed.map(({ spec }) => spec),
+      dataQuestions,
+      consent,
+    ),
     upgrade_gate: gate && { ...gate, replaced_variables: listReplacedVariables(view, stack, variableUpdate) },
     skips_backup: request.skip_backup === true,
     restores,
@@ -179,7 +187,7 @@ export function acceptDeploy(
   checkObjectsExist(snapshot, baseRevision);
   checkConversion(view, baseRevision);
   checkRehearsal(request, baseRevision);
-  checkAnswered([...listDataQuestions(snapshot, request, work, liveServices), ...questions], decodeConsent(request));
+  checkAnswered([...dataQuestions, ...questions], consent);
   const automaticRollbackTarget = mayEndInRollback(baseRevision)
     ? findRollbackTarget([...history, ...untrackedRevisions, baseRevision])
     : undefined;
@@ -188,7 +196,7 @@ export function acceptDeploy(
   const inherited =
     automaticRollbackTarget && automaticRollbackTarget === findRollbackTarget(history) ? last?.former_logins : {};
   const requested = withRemovalUndone(history, {
-    ...baseRevision,
+    ...withReadableConsents(view, baseRevision),
     former_logins: { ...collectLogins(automaticRollbackTarget, liveServices), ...inherited },
   });
   [...untrackedRevisions, requested].forEach(validateStackSize);

@@ -86,7 +86,7 @@ export class StackApi {
    * A deploy that changes no service stores no revision, but it may still bring changes, which this method stores:
    * - new registry logins;
    * - `confinements`: the restrictions on services that a user with the limited role `deploy` has deployed;
-   * - `accept_older_data`: the user allows a service to switch to a directory with older data;
+   * - `consents`: the user lets a waiting service start on older data;
    * - `skips_backup`: an update of a service no longer waits for its backup;
    * - an administrator's approval of the host names that only such a limited user had asked for (`unapproved_hosts`).
    *
@@ -97,7 +97,7 @@ export class StackApi {
     const mayHaveChanged = ({ service }: RevisionStep): boolean => {
       const live = this.#store.view.services.byName(service);
       if (requested.skips_backup) return true;
-      if (requested.accept_older_data || service in requested.logins || live?.unapproved_hosts.length) return true;
+      if (requested.consents.length > 0 || service in requested.logins || live?.unapproved_hosts.length) return true;
       return !isSameMessage(live?.confinement, requested.confinements[service]);
     };
     for (const step of requested.steps.filter(mayHaveChanged)) {

@@ -31,6 +31,7 @@ import { createStoreDraft } from '../../store/draft.js';
 import type { StoreView } from '../../store/kinds.js';
 import { fitTransaction } from '../../store/transaction.js';
 import type { StoreChange, StoreMoment } from '../../store/types.js';
+import { readStepConsents } from './consents.js';
 import { commitConversion } from './conversion.js';
 import { writeRevision, type RevisionStep } from './revision.js';
 import { computeFormerRoutes } from './route-moves.js';
@@ -135,8 +136,7 @@ export function applyStep(context: StepContext, revision: StackRevision, step: R
 
 /**
  * Returns the writes that create, restore or update the step's service. `run_skipped` marks a job or a schema migration
- * that gets its specification without running again. `accept_older_data` is the user's consent that a service may find
- * older data in a volume than it last wrote.
+ * that gets its specification without running again.
  */
 function planServiceWrites(
   context: StepContext,
@@ -152,7 +152,7 @@ function planServiceWrites(
     author: revision.author,
     stack_revision: revision.number,
     confinement,
-    acceptsOlderData: revision.accept_older_data,
+    accept: readStepConsents(revision),
     revisionChange: toProposedServices(revision),
     passedGate: revision.upgrade_gate,
     skipsBackup: revision.skips_backup,

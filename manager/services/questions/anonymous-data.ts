@@ -215,6 +215,7 @@ function askAboutData(view: StoreView, replacement: Replacement, target: string,
         `To keep that data through every deploy, mount a named volume at its folder, which must have no code. ` +
         `To take it along, ${hasDatabase ? 'stop the service and ' : ''}run ${copyFolder} with the volume's full name, ` +
         `and then accept this change. ${formatCacheAdvice([target])}`,
+      [target],
     );
   }
   return createQuestion(
@@ -222,5 +223,6 @@ function askAboutData(view: StoreView, replacement: Replacement, target: string,
     [spec.name],
     `${spec.name}: its new tasks start without the data${bytes > 0 ? ` (${formatRoundedBytes(bytes)})` : ''}${owner} in the anonymous volume at ${target}, ` +
       `which stays on ${hosts}${period}. ${remedy}`,
+    [target, former.name, named],
   );
 }

@@ -55,7 +55,7 @@ function askAboutEarlierImage({ view, now }: StoreMoment, spec: ServiceSpec, pro
   const stack = spec.labels[STACK_LABEL] ?? '';
   const set = findUpgradeSet(view, { app_upgrade: later.upgrade }, view.stackBackups.get(stack), now);
   const advice = set ? `${adviseOnUpgradeSet(stack, set)}. ${EXEMPTION_ADVICE}` : EXEMPTION_ADVICE;
-  return [createQuestion('EARLIER_IMAGE', [spec.name], `${spec.name}: ${later.risk}. ${advice}`)];
+  return [createQuestion('EARLIER_IMAGE', [spec.name], `${spec.name}: ${later.risk}. ${advice}`, ['converted'])];
 }
 
 /** Returns the service as it was at its last upgrade. A user has accepted the risks that it had then. */
@@ -106,7 +106,12 @@ function askAboutUnbackedData(view: StoreView, spec: ServiceSpec, specs: readonl
       : `no backup set can come first, since ${obstacle}`
     : `no backup set comes first, since ${explainMissingPolicy(view, spec)}`;
   const text = `${spec.name}: its new image may convert data, but ${lack}. Make your own backup first`;
-  return [createQuestion('UPGRADE_WITHOUT_BACKUP', [spec.name], `${text}. ${EXEMPTION_ADVICE}`)];
+  return [
+    createQuestion('UPGRADE_WITHOUT_BACKUP', [spec.name], `${text}. ${EXEMPTION_ADVICE}`, [
+      places,
+      obstacle !== undefined,
+    ]),
+  ];
 }
 
 function explainMissingPolicy(view: StoreView, { labels }: ServiceSpec): string {

@@ -1,7 +1,9 @@
 /** The table of the rules that ask about a change of services (model/questions/README.md). */
+import { readStackLabel } from '../../../model/labels.js';
 import type { ChangeProposal } from '../../../model/questions/proposal.js';
 import type { Question } from '../../../model/questions/question.js';
 import { collectRiskQuestions } from '../../../model/warnings/risk-rules.js';
+import { bindToRevision } from '../../rules/objects/consents.js';
 import { findNewAmbiguousNames } from './ambiguous-names.js';
 import { findLeftAnonymousData } from './anonymous-data.js';
 import { findSplitAnonymousStores } from './anonymous-stores.js';
@@ -54,5 +56,7 @@ const RULES: readonly QuestionRule[] = [
 ];
 
 export async function collectQuestions(proposal: ChangeProposal, context: QuestionContext): Promise<Question[]> {
-  return (await Promise.all(RULES.map(async (rule) => rule(proposal, context)))).flat();
+  const stack = proposal.deploy?.stack ?? readStackLabel(proposal.services[0]?.spec.labels ?? {});
+  const questions = await Promise.all(RULES.map(async (rule) => rule(proposal, context)));
+  return questions.flat().map((question) => bindToRevision(context.view, stack, question));
 }

@@ -27,7 +27,7 @@ export const findOtherRepository: QuestionRule = (proposal, { view }) => {
 
 export const findReplacedEdit: QuestionRule = ({ deploy }) => {
   const text = deploy?.sources?.findings?.replaced_edit;
-  return deploy && text ? [createQuestion('REPLACED_EDIT', [deploy.stack], text)] : [];
+  return deploy && text ? [createQuestion('REPLACED_EDIT', [deploy.stack], text, [])] : [];
 };
 
 /** Returns the files from which the service was last deployed, or undefined if the history does not tell. */

@@ -46,7 +46,7 @@ export const findForeignVolumes: QuestionRule = ({ services, deploy }, { view, h
 export const findUnrestoredBackups: QuestionRule = ({ deploy }, { view }) => {
   const text = deploy?.sources?.findings?.earlier_backups;
   if (!deploy || !text || view.stackRevisions.byStack(deploy.stack).length > 0) return [];
-  return [createQuestion('EMPTY_DATA', [deploy.stack], text)];
+  return [createQuestion('EMPTY_DATA', [deploy.stack], text, ['earlier backups'])];
 };
 
 export const findSplitData: QuestionRule = (

@@ -4,8 +4,9 @@ import { generateId } from '../../../lib/id.js';
 import { mapLazily } from '../../../lib/listing.js';
 import type { Random } from '../../../lib/random.js';
 import { STACK_LABEL } from '../../../model/labels.js';
-import { checkAnswered, decodeConsent, isAccepted, type ConsentOptions } from '../../../model/questions/consent.js';
+import { decodeConsent, type ConsentOptions } from '../../../model/questions/consent.js';
 import type { QuestionFinder } from '../../../model/questions/proposal.js';
+import { checkAnswered } from '../../../model/questions/question.js';
 import { countServiceTasks, type TaskCounts } from '../../../model/service/task-counts.js';
 import { isUpdating } from '../../../model/service/update-state.js';
 import { ensureStackAllows } from '../../../model/volume/arbiter.js';
@@ -79,7 +80,7 @@ export class ServiceApi {
         snapshot,
         buildServiceCreation(snapshot, id, spec, {
           author,
-          ...readDataConsent(consent, spec),
+          ...consent,
           hasDockerSemantics,
         }),
       );
@@ -100,9 +101,9 @@ export class ServiceApi {
   ): Promise<Service> {
     const { rollback: isRollback, skip_backup: skipsBackup = false, to_revision: revisionNumber } = request;
     const requested = isRollback || request.ignore_quorum ? undefined : toValidatedSpec(request.spec);
-    const { id, spec } = this.get(request.ref);
+    const { id } = this.get(request.ref);
     const consent = decodeConsent(request);
-    const attribution = { author, ...readDataConsent(consent, spec), skipsBackup };
+    const attribution = { author, ...consent, skipsBackup };
     await this.#write({ consent, findQuestions, isRollback, skipsBackup }, (view) => {
       const stored = resolveService(view, id);
       const { current } = assertServiceVersion(stored, request.version);
@@ -201,8 +202,3 @@ function markReapplied(stored: Service, { note_reapplied }: UpdateServiceRequest
 
 const listChangedSpecs = (changes: readonly StoreChange[]): ServiceSpec[] =>
   changes.flatMap((change) => (change.kind === 'service' ? change.object.spec : []));
-
-const readDataConsent = (consent: ConsentOptions, { name }: ServiceSpec) => ({
-  acceptsOlderData: isAccepted(consent, 'OLDER_DATA', name),
-  acceptsEmptyData: isAccepted(consent, 'EMPTY_DATA', name),
-});

@@ -19,7 +19,7 @@ import type { PreviewResponse } from '../../../proto/gen/swarm/v1/PreviewRespons
 import type { ServicePreview } from '../../../proto/gen/swarm/v1/ServicePreview.js';
 import { makeService, isSameMessage } from '../../../proto/objects.js';
 import type { Service, ServiceSpec, Task } from '../../../proto/types.js';
-import { withDataBinding } from '../../rules/datasets/changes.js';
+import { ANY_DATA_CONSENT, withDataBinding } from '../../rules/datasets/changes.js';
 import { completeDowntimes } from '../../rules/disruption/downtime.js';
 import { predictScheduledDowntime } from '../../rules/disruption/scheduled-downtime.js';
 import { shouldRunAgain } from '../../rules/specs/service-writes.js';
@@ -179,7 +179,7 @@ function buildProposedService(
 function withAssumedConsent(moment: StoreMoment, service: Service): Service {
   const stored = moment.view.services.get(service.id);
   return changesMounts(stored?.spec, service.spec)
-    ? withDataBinding(moment, stored, service, { acceptsOlderData: true, acceptsEmptyData: true })
+    ? withDataBinding(moment, stored, service, ANY_DATA_CONSENT)
     : service;
 }
 

@@ -1,6 +1,6 @@
 /** A git repository with one branch, and the leader's work on its host. The real `stack deploy-commit` deploys. */
 import { hash } from 'node:crypto';
-import { formatConsentFlag } from '../../../model/questions/consent.js';
+import { toFlagValue } from '../../../model/questions/consent.js';
 import type { CommitDeploy, GitRepository } from '../../../history/backend.js';
 import { must } from '../../../lib/assert.js';
 import { sleep, type Clock, type Millis } from '../../../lib/clock.js';
@@ -17,9 +17,8 @@ import { CHECKOUT } from './project-folder.js';
 const [POLL_TIME, FETCH_TIME]: [Millis, Millis] = [100, 500];
 const OUTCOMES = { done: 'ok', refused: 'failed', unknown: 'unknown' } as const;
 
-const listFlags = (consents: readonly string[]): string[] => [
-  ...new Set(consents.map((consent) => formatConsentFlag(consent.replace(/=.*/s, '')).replace(' ', '='))),
-];
+const listFlags = (consents: readonly string[]): string[] =>
+  consents.map((consent) => `--accept=${toFlagValue(consent)}`);
 const refuseSsh = (): never => {
   throw new Error('the simulated repository has no SSH server');
 };

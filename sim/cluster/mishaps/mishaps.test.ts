@@ -7,7 +7,7 @@ import { MISHAPS } from './table.js';
 
 const BLAMES_RELEASE = /rollback| before, |is faulty/;
 /** The user confirms that a lost host is off, or that the earlier image can read the data. */
-const CONSENT = /(?<=replace the data without a prompt, use )--yes|--accept earlier-image/;
+const CONSENT = /(?<=replace the data without a prompt, use )--yes|--accept earlier-image\S+/;
 /** Less than the five minutes after which `status` forgets an event by itself. */
 const RECOVERY = { looks: 12, every: 10_000 };
 

@@ -6,7 +6,7 @@ import { runToCompletion } from '../../../lib/slices.js';
 import { FEATURE_LEVEL } from '../../../lib/version.js';
 import { applyCopyChoice } from '../../../manager/data/volumes/choice.js';
 import { getDataFields } from '../../../manager/rules/datasets/admit.js';
-import { withDataBinding } from '../../../manager/rules/datasets/changes.js';
+import { ANY_DATA_CONSENT, withDataBinding } from '../../../manager/rules/datasets/changes.js';
 import { VolumePlacement } from '../../../manager/rules/placement/volume-placement.js';
 import { findVolumeStopReason } from '../../../manager/rules/volumes/slot-volumes.js';
 import { ClusterState } from '../../../manager/services/scheduler/cluster-state.js';
@@ -84,7 +84,7 @@ export class PlacementManagers {
       const view = this.stores.getView(store);
       const [stored, now] = [view.services.byName(name), 10 * (rank + 1)];
       const next = { ...(stored ?? { ...SERVICE, id: `${name}${rank}`, created_at: formatRfc3339(now) }), spec };
-      const object = withDataBinding({ view, now }, stored, next, { acceptsOlderData: true, acceptsEmptyData: true });
+      const object = withDataBinding({ view, now }, stored, next, ANY_DATA_CONSENT);
       const changed = this.stores.commit(store, [{ action: stored ? 'update' : 'create', kind: 'service', object }]);
       return this.#stopAll(changed, (task) => task.service_name === name && task.spec !== spec.task_template);
     });

@@ -73,7 +73,7 @@ export class WaysOut {
       [/copy \S+ to (h\d)/, (node) => [() => copyFolder(node)]],
       [/copy \S+ to NODE, add the constraint/, () => others.map((node) => () => copyFolder(node))],
       [/constraint node\.id.*remove that cause/, () => [() => managers.deploy(store, name, '', RANK)]],
-      [/--accept-older-data/, () => [() => managers.deploy(store, name, findPinnedNode(spec), RANK)]],
+      [/--accept older-data/, () => [() => managers.deploy(store, name, findPinnedNode(spec), RANK)]],
       [
         /If \w+ replaces (\w+), deploy with --prune/,
         (holder) =>

@@ -19,7 +19,8 @@ test('consent: a rollback begins with its loss, and a loss that appears after th
   await assert.rejects(tab.ask('action.run', { action, basis: harmless.basis }), { code: 'PAGE_PLAN_CHANGED' });
   const { losses, nameToConfirm, command, basis } = await tab.ask('action.plan', action);
   assert.match(losses[0] ?? '', /^web would get older data from the volume first /);
-  assert.deepEqual([nameToConfirm, command], ['web', 'swarm service rollback --to 1 web --accept-older-data']);
+  assert.equal(nameToConfirm, 'web');
+  assert.match(command, /^swarm service rollback --to 1 web --accept older-data=web@\w+$/);
   await tab.ask('action.run', { action, basis });
   assert.equal(world.cluster.view.services.byName('web')?.spec.task_template.container_spec.mounts[0]?.source, 'first');
 });
@@ -56,7 +57,8 @@ test('consent: a variable that moves the data folder of a database begins with t
   const action = { kind: 'set-variable', stack: 'shop', name: 'FOLDER', value: '/data/new', source: 'plain' } as const;
   const { losses, nameToConfirm, command, basis } = await tab.ask('action.plan', action);
   assert.match(losses[0] ?? '', /its new volume shop_db \(data folder new\) at \/data starts empty/);
-  assert.deepEqual([nameToConfirm, command.split(' ').at(-1)], ['shop', '--accept-empty-data']);
+  assert.equal(nameToConfirm, 'shop');
+  assert.match(command, / --accept empty-data=\w+@\w+$/);
   await tab.ask('action.run', { action, basis });
   await world.finish();
   assert.deepEqual(containerOf('shop_db').env, ['PGDATA=/data/new']);

@@ -1,5 +1,5 @@
 /** Makes the confirmation of a plan the answer to its questions. */
-import { formatConsentFlag, listConsents } from '../../../model/questions/consent.js';
+import { formatConsentFlags, listConsents } from '../../../model/questions/consent.js';
 import { mergeQuestions, type Question } from '../../../model/questions/question.js';
 import type { ActionPlan } from '../../protocol/actions.js';
 import { computeBasis } from './basis.js';
@@ -14,7 +14,7 @@ export function withQuestions(plan: ActionPlan, found: readonly Question[], name
   const accept = listConsents(questions);
   return {
     ...plan,
-    command: plan.command && [plan.command, ...questions.map(({ code }) => formatConsentFlag(code))].join(' '),
+    command: plan.command && `${plan.command} ${formatConsentFlags(questions)}`,
     losses: [...questions.map(({ text }) => text), ...plan.losses],
     nameToConfirm: name,
     consent: { accept },

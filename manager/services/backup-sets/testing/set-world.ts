@@ -125,7 +125,7 @@ export class SetWorld {
       stack,
       id: generateId(this.cluster.options.random),
       follows: findLastRequestedRevision(this.cluster.view.stackRevisions.byStack(stack))?.request_id ?? '',
-      accept_empty_data: true,
+      accepted: { values: ['EMPTY_DATA'] },
       services: specs.map((spec) => ({
         spec: { ...spec, labels: { [STACK_LABEL]: stack, [CONVERTS_DATA_LABEL]: 'false' } },
       })),

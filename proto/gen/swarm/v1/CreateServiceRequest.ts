@@ -5,20 +5,14 @@ import type { StringListInput as _swarm_v1_StringListInput, StringList as _swarm
 
 export interface CreateServiceRequestInput {
   'spec'?: (_swarm_v1_ServiceSpecInput | null);
-  'accept_older_data'?: (boolean);
   'docker_semantics'?: (boolean);
-  'accept_empty_data'?: (boolean);
   'accepted'?: (_swarm_v1_StringListInput | null);
-  '_accept_older_data'?: "accept_older_data";
-  '_accept_empty_data'?: "accept_empty_data";
   '_accepted'?: "accepted";
   '_docker_semantics'?: "docker_semantics";
 }
 
 export interface CreateServiceRequest {
   'spec': (_swarm_v1_ServiceSpec | null);
-  'accept_older_data'?: (boolean);
   'docker_semantics'?: (boolean);
-  'accept_empty_data'?: (boolean);
   'accepted'?: (_swarm_v1_StringList | null);
 }

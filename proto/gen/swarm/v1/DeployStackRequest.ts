@@ -25,15 +25,11 @@ export interface DeployStackRequestInput {
   'sources'?: (_swarm_v1_DeploySourcesInput | null);
   'files'?: (_swarm_v1_StackFilesInput | null);
   'commit'?: (_swarm_v1_GitCommitInput | null);
-  'accept_older_data'?: (boolean);
-  'accept_empty_data'?: (boolean);
   'inactive_services'?: (_swarm_v1_StringListInput | null);
   'set_variables'?: (_swarm_v1_VariableSettingInput)[];
   'skip_backup'?: (boolean);
   'rehearse'?: (boolean);
   'accepted'?: (_swarm_v1_StringListInput | null);
-  '_accept_older_data'?: "accept_older_data";
-  '_accept_empty_data'?: "accept_empty_data";
   '_accepted'?: "accepted";
   '_inactive_services'?: "inactive_services";
   '_skip_backup'?: "skip_backup";
@@ -56,8 +52,6 @@ export interface DeployStackRequest {
   'sources': (_swarm_v1_DeploySources | null);
   'files': (_swarm_v1_StackFiles | null);
   'commit': (_swarm_v1_GitCommit | null);
-  'accept_older_data'?: (boolean);
-  'accept_empty_data'?: (boolean);
   'inactive_services'?: (_swarm_v1_StringList | null);
   'set_variables': (_swarm_v1_VariableSetting)[];
   'skip_backup'?: (boolean);

@@ -5,10 +5,12 @@ export interface QuestionInput {
   'code'?: (string);
   'objects'?: (string)[];
   'text'?: (string);
+  'consents'?: (string)[];
 }
 
 export interface Question {
   'code': (string);
   'objects': (string)[];
   'text': (string);
+  'consents': (string)[];
 }

@@ -15,14 +15,10 @@ export interface RestoreStackRequestInput {
   'replace'?: (boolean);
   'dry_run'?: (boolean);
   'drop_constraints'?: (boolean);
-  'accept_older_data'?: (boolean);
   'allow_partial'?: (boolean);
-  'accept_empty_data'?: (boolean);
   'accepted'?: (_swarm_v1_StringListInput | null);
   'data_only'?: (_swarm_v1_DataSelectionInput | null);
-  '_accept_older_data'?: "accept_older_data";
   '_allow_partial'?: "allow_partial";
-  '_accept_empty_data'?: "accept_empty_data";
   '_accepted'?: "accepted";
   '_data_only'?: "data_only";
 }
@@ -39,9 +35,7 @@ export interface RestoreStackRequest {
   'replace': (boolean);
   'dry_run': (boolean);
   'drop_constraints': (boolean);
-  'accept_older_data'?: (boolean);
   'allow_partial'?: (boolean);
-  'accept_empty_data'?: (boolean);
   'accepted'?: (_swarm_v1_StringList | null);
   'data_only'?: (_swarm_v1_DataSelection | null);
 }

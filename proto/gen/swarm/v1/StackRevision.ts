@@ -167,6 +167,7 @@ export interface StackRevisionInput {
   'sources'?: (_swarm_v1_DeploySourcesInput | null);
   'commit'?: (_swarm_v1_GitCommitInput | null);
   'accept_older_data'?: (boolean);
+  'consents'?: (string)[];
   'deployed_values'?: (_swarm_v1_DeployedValueInput)[];
   'upgrade_gate'?: (_swarm_v1_AppUpgradeGateInput | null);
   'skips_backup'?: (boolean);
@@ -210,6 +211,7 @@ export interface StackRevision {
   'sources': (_swarm_v1_DeploySources | null);
   'commit': (_swarm_v1_GitCommit | null);
   'accept_older_data': (boolean);
+  'consents': (string)[];
   'deployed_values': (_swarm_v1_DeployedValue)[];
   'upgrade_gate': (_swarm_v1_AppUpgradeGate | null);
   'skips_backup': (boolean);

@@ -27,14 +27,10 @@ export interface UpdateServiceRequestInput {
   'registry_auth_from'?: (_swarm_v1_UpdateServiceRequest_RegistryAuthFromInput);
   'note_reapplied'?: (boolean);
   'to_revision'?: (number | string | Long);
-  'accept_older_data'?: (boolean);
   'ignore_quorum'?: (boolean);
-  'accept_empty_data'?: (boolean);
   'skip_backup'?: (boolean);
   'accepted'?: (_swarm_v1_StringListInput | null);
   '_to_revision'?: "to_revision";
-  '_accept_older_data'?: "accept_older_data";
-  '_accept_empty_data'?: "accept_empty_data";
   '_accepted'?: "accepted";
   '_ignore_quorum'?: "ignore_quorum";
   '_skip_backup'?: "skip_backup";
@@ -48,9 +44,7 @@ export interface UpdateServiceRequest {
   'registry_auth_from': (_swarm_v1_UpdateServiceRequest_RegistryAuthFrom);
   'note_reapplied': (boolean);
   'to_revision'?: (number);
-  'accept_older_data'?: (boolean);
   'ignore_quorum'?: (boolean);
-  'accept_empty_data'?: (boolean);
   'skip_backup'?: (boolean);
   'accepted'?: (_swarm_v1_StringList | null);
 }
