@@ -25,7 +25,7 @@ function talk() {
       test: () => Promise.resolve({ paths: [], facts: [ALTERED], notes: ['a narrow path'] }),
       avoidedTasks: new Set<string>(),
     },
-    findListeners: (ports: readonly string[]) => Promise.resolve(ports.map((port) => ({ port, program: 'nginx' }))),
+    findListeners: (ports: readonly string[]) => Promise.resolve(ports.map((port) => ({ port, address: '', program: 'nginx' }))),
   };
   const reply = (message: AgentMessageInput): void => void said.push(message);
   const it = new NetworkSessionHandler({ networks, clock, send: reply });
@@ -85,7 +85,7 @@ test('network talk: answers a check with what is in force, or with the reason wh
   assert.deepEqual(said, [
     { network_report: { check_id: 'c1', sequence: 7, coded_facts: [MEMBER, ALTERED], notes: ['a narrow path'] } },
     { network_report: { check_id: 'c2', sequence: 8, err: 'nft is gone' } },
-    { network_report: { check_id: 'c3', sequence: 9, listeners: [{ port: 'tcp/80', program: 'nginx' }] } },
+    { network_report: { check_id: 'c3', sequence: 9, listeners: [{ port: 'tcp/80', address: '', program: 'nginx' }] } },
   ]);
 });
 
@@ -124,7 +124,6 @@ test('network talk: the proxy gets changes after the kernel, and the answer wait
       update: () =>
         after(10, 'proxy').then(() => it.reportOpenRequests({ task_ids: ['t1'], long_task_ids: [], cut_task_ids: [] })),
       setAvoidedTasks: () => undefined,
-      ownsListener: ({ port }) => port === 'tcp/80',
     },
     clock,
     send,
@@ -134,9 +133,6 @@ test('network talk: the proxy gets changes after the kernel, and the answer wait
   it.handleSessionStart();
   const open = '{"open_requests":{"task_ids":["t1"],"long_task_ids":[],"cut_task_ids":[]}}';
   assert.deepEqual(steps.splice(0), ['kernel', 'proxy', open, '{"network_ack":{"sequence":1,"err":""}}', open]);
-  it.handleCheck({ check_id: 'c', peer_ids: [], ports: ['tcp/80', 'tcp/81'] }, 2, send);
-  await clock.advance(0);
-  assert.deepEqual(steps.join().match(/tcp\/\d+/g), ['tcp/81'], 'the proxy is no foreign listener');
 });
 
 test('network talk: a change that needs no acknowledgement gets one only for an error, or for an earlier change', async () => {

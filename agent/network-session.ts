@@ -47,7 +47,7 @@ export interface SessionNetworks {
   findListeners(ports: readonly string[]): Promise<PortListener[]>;
 }
 
-type SessionProxy = Pick<Proxy, 'update' | 'setAvoidedTasks' | 'ownsListener'>;
+type SessionProxy = Pick<Proxy, 'update' | 'setAvoidedTasks'>;
 
 export class NetworkSessionHandler {
   readonly #networks: SessionNetworks;
@@ -132,13 +132,9 @@ export class NetworkSessionHandler {
     this.#sendStandaloneContainers(containers);
   }
 
-  /** Finds the programs that listen on these ports, other than this node's own proxy. */
-  async #findForeignListeners(ports: readonly string[]): Promise<PortListener[]> {
-    return (await this.#networks.findListeners(ports)).filter((listener) => !this.#proxy?.ownsListener(listener));
-  }
   /** Looks for programs on `ports`, or tests the connectivity to `peer_ids`, or else reports what is applied. */
   async #runCheck({ ports, peer_ids }: NetworkCheck): Promise<Partial<NetworkReport>> {
-    if (ports.length > 0) return { listeners: await this.#findForeignListeners(ports) };
+    if (ports.length > 0) return { listeners: await this.#networks.findListeners(ports) };
     if (peer_ids.length > 0) return { paths: (await this.#networks.paths.test(peer_ids)).paths };
     const [applied, { facts, notes }] = await Promise.all([
       this.#networks.readAppliedFacts(),

@@ -21,7 +21,8 @@ import { formatContainerName } from '../model/task/name.js';
 import { isAfter, isAtLeast, isTerminal } from '../model/task/state.js';
 import { createLogRedactor, keepText, type SealedValues, type TextRedactor } from '../model/variables/redact.js';
 import type { Assignments } from '../proto/gen/swarm/v1/Assignments.js';
-import type { Task, TaskStatus } from '../proto/types.js';
+import { formatListenerPort } from '../model/network/listeners.js';
+import type { PortConfig, Task, TaskStatus } from '../proto/types.js';
 import { TASK_LABEL } from '../engine/labels.js';
 import type { WriteJournal } from './directories/write-journal.js';
 import type { ContainerSummary, Engine, EngineEvent } from './engine/engine.js';
@@ -206,6 +207,11 @@ export class TaskWorker {
   /** Returns the name servers in a task's specification. */
   getNameservers(taskId: string): readonly string[] {
     return this.#entries.get(taskId)?.task.spec.container_spec.dns_config?.nameservers ?? [];
+  }
+  /** Whether a task of this node publishes the port ("tcp/8080") in host mode. */
+  publishesPort(port: string): boolean {
+    const isPort = (each: PortConfig): boolean => each.publish_mode === 'host' && formatListenerPort(each) === port;
+    return this.#entries.values().some(({ task }) => task.ports.some(isPort));
   }
   /** Whether a task of this node uses the image with this digest. */
   needsImage(digest: string): boolean {

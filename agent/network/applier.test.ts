@@ -249,6 +249,7 @@ test('networks: a run that cannot read the kernel leaves its changes to the next
   const applier = new NetworkApplier({
     faults: new FaultTracker({ clock, onChange: () => undefined }),
     selfAddr: () => '192.168.0.100',
+    hostPorts: { check: () => Promise.resolve(new Map()) },
     tunnels: { reconcile: () => Promise.resolve(), markDue() {}, setLocalStatus() {}, stop() {} },
     ...{ nodeId: 'self', ownPorts: () => new Map(), clock, log: silentLog, commands: host, records },
     ...{ devices: { listDevices: () => Promise.resolve([...host.devices.values()]) }, onRepaired: () => undefined },

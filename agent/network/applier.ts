@@ -41,16 +41,17 @@ import {
   type DirtyRecords,
   type NetworkRecordIndex,
 } from './records.js';
+import type { HostPortArbiter } from './host-ports.js';
 import { computeMssClampEntries, findUnderlay } from './mtu.js';
 import { ConnectionResetter } from './resets/connection-resetter.js';
 import type { SendSyn } from './resets/syn.js';
-import { findSshPortEntries } from './ssh-ports.js';
 import type { TunnelController } from './tunnels/tunnel-controller.js';
 
 export interface NetworkApplierOptions {
   nodeId: string;
   /** Returns the kernel entries for the ports that this node reserves for itself. */
   ownPorts: () => KernelEntries;
+  hostPorts: Pick<HostPortArbiter, 'check'>;
   clock: Clock;
   log: Log;
   commands: CommandRunner;
@@ -227,8 +228,9 @@ export class NetworkApplier {
       this.#desiredEntries.claim('engine', computeEngineSubnetEntries(this.#engineNetworks, records), changedKeys);
     if (isFullCheck || [...dirty.recordIds].some((recordId) => getRecordKind(recordId) === 'port'))
       await collectError(errors, async () => {
-        const entries = await findSshPortEntries(this.#options.commands, records.ports.values());
-        this.#desiredEntries.claim('ssh', entries, changedKeys);
+        const addresses = this.#devices.flatMap((device) => device.addresses.map((each) => each.replace(/\/.*/, '')));
+        const entries = await this.#options.hostPorts.check([...records.ports.values()], addresses);
+        this.#desiredEntries.claim('programs', entries, changedKeys);
       });
     const { kernel } = this.#options;
     if (records.networks.size > 0) {

@@ -16,10 +16,10 @@ import { entryKey } from './kernel-entries.js';
 import type { DirtyRecords, NetworkRecordIndex, NetworkRecordId } from './records.js';
 
 /**
- * Who needs a desired kernel entry: a record from the managers, this node itself, its SSH server, the engine's other networks, the TCP
+ * Who needs a desired kernel entry: a record from the managers, this node itself, its host's programs, the engine's other networks, the TCP
  * MSS clamps, or a gone address.
  */
-export type EntryOwner = NetworkRecordId | 'host' | 'ssh' | 'engine' | 'clamps' | `gone/${string}`;
+export type EntryOwner = NetworkRecordId | 'host' | 'programs' | 'engine' | 'clamps' | `gone/${string}`;
 
 export class GoneAddressTracker {
   readonly #clock: Clock;

@@ -12,7 +12,7 @@ tcp   LISTEN 0      511               [::]:80            [::]:*    users:(("ngin
 tcp   LISTEN 0      64                   *:2049             *:*
 `;
 
-test('listeners: finds each program once, whatever its addresses, without this daemon and other ports', () => {
+test('listeners: finds each program once for both IP families, without this daemon and other ports', () => {
   const on = (...ports: string[]) => parsePortListeners(SS, ports, 77).map(({ port, program }) => `${port} ${program}`);
   assert.deepEqual(on('tcp/80', 'tcp/9302'), ['tcp/9302 python3', 'tcp/80 nginx']);
   assert.deepEqual(on('udp/53', 'udp/335'), ['udp/53 dnsmasq'], 'systemd-resolved keeps its address');

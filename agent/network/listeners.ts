@@ -5,14 +5,13 @@ import { isLocalResolver } from '../../host/network/dns-rules.js';
 
 /** `ports` have the form "tcp/8080". Throws COMMAND_FAILED. */
 export async function findPortListeners(commands: CommandRunner, ports: readonly string[]): Promise<PortListener[]> {
-  return parsePortListeners(
-    await runForOutput(commands, ['ss', '-H', '-l', '-n', '-t', '-u', '-p']),
-    ports,
-    process.pid,
-  );
+  const list = async (...flags: string[]): Promise<PortListener[]> =>
+    parsePortListeners(await runForOutput(commands, ['ss', '-H', '-l', '-n', '-t', '-u', ...flags]), ports, process.pid);
+  // For the names of programs, ss reads the open files of every process.
+  return ports.length === 0 || (await list()).length === 0 ? [] : list('-p');
 }
 
-export interface ListeningSocket {
+interface ListeningSocket {
   protocol: string;
   /** "" stands for all addresses. */
   address: string;
@@ -21,7 +20,7 @@ export interface ListeningSocket {
 }
 
 /** Parses lines such as `tcp LISTEN 0 4096 127.0.0.1:9302 0.0.0.0:* users:(("python3",pid=12,fd=3))`. */
-export function parseSockets(text: string): ListeningSocket[] {
+function parseSockets(text: string): ListeningSocket[] {
   return text.split('\n').map((line) => {
     const [protocol = '', , , , local = '', , ...users] = line.split(/\s+/);
     const colon = local.lastIndexOf(':');
@@ -44,7 +43,7 @@ export function parsePortListeners(text: string, ports: readonly string[], ownPi
     if (!ports.includes(port) || isLocalResolver(address, number) || programs.some(({ pid }) => pid === ownPid))
       continue;
     const program = programs[0]?.name ?? '';
-    listeners.set(`${port} ${program}`, { port, program });
+    listeners.set(`${port} ${address} ${program}`, { port, address, program });
   }
   return [...listeners.values()];
 }

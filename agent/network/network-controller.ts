@@ -35,6 +35,7 @@ import { NetworkEventHandler } from './event-handler.js';
 import { formatAppliedFacts, findMacMismatches } from './facts.js';
 import { HostSubnetWatcher } from './host-subnets.js';
 import { KernelWriter } from './kernel-writer.js';
+import { HostPortArbiter } from './host-ports.js';
 import { findPortListeners } from './listeners.js';
 import { NETWORK_LABEL } from '../../engine/labels.js';
 import { KernelMonitor } from './kernel-monitor.js';
@@ -77,6 +78,7 @@ export class NodeNetworkController {
    * The WireGuard tunnels to other nodes. A "stage" says how far the traffic with one node has switched to its tunnel.
    */
   readonly #tunnels: TunnelController;
+  readonly #hostPorts: HostPortArbiter;
   readonly #applier: NetworkApplier;
   /** Checks whether this host can run overlay networks and WireGuard. A change is reported through `onCapabilitiesChange`. */
   readonly #capabilities: NetworkCapabilityChecker;
@@ -114,8 +116,11 @@ export class NodeNetworkController {
       },
       onStatus: () => options.onEncryption(),
     });
+    const findListeners = (ports: readonly string[]) => this.findListeners(ports);
+    this.#hostPorts = new HostPortArbiter({ clock, faults, findListeners, store: this.#diskCopy });
     this.#applier = new NetworkApplier({
       nodeId,
+      hostPorts: this.#hostPorts,
       ownPorts: () => computeOwnPortEntries(options.ownPort(), options.listeners),
       clock,
       log,
@@ -275,6 +280,7 @@ export class NodeNetworkController {
     this.#records.apply(this.#recordValidator.filter(changes, kind), kind, dirty);
     this.#applier.handleRecordsChanged();
     this.#diskCopy.write(dirty.recordIds);
+    if (kind === 'increment') this.#hostPorts.noteNewPorts(changes.update_ports);
     if (kind === 'full' || changes.update_peers.length + changes.remove_peers.length > 0) this.#tunnels.markDue();
     void this.#recordReconciler.request();
     const { networks } = this.#records;
@@ -397,9 +403,10 @@ export class NodeNetworkController {
           (published.host_ip === address || published.host_ip === '' || address === ''),
       );
   }
-  /** Finds programs of the host that listen on the ports ("tcp/8080"). */
-  findListeners(ports: readonly string[]): Promise<PortListener[]> {
-    return findPortListeners(this.#options.commands, ports);
+  /** Finds programs of the host that listen on the ports ("tcp/8080"), other than the swarm's tasks and proxy. */
+  async findListeners(ports: readonly string[]): Promise<PortListener[]> {
+    const { commands, ownsListener } = this.#options;
+    return (await findPortListeners(commands, ports)).filter((listener) => !ownsListener(listener));
   }
   /** Checks everything, and restores what somebody else has changed. Resolves with the remaining problems. */
   check(): Promise<NetworkApplyResult> {

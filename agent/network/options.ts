@@ -4,6 +4,7 @@ import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
 import type { OwnListener } from '../../proto/gen/swarm/v1/OwnListener.js';
 import type { AttachedContainer } from '../../proto/types.js';
+import type { PortListener } from '../../proto/gen/swarm/v1/PortListener.js';
 import type { DatabaseFactory } from '../database.js';
 import type { Engine } from '../engine/engine.js';
 import type { CommandRunner } from './commands.js';
@@ -35,6 +36,8 @@ export interface NetworkCallbacks extends PathCallbacks {
    * firewall rules were lost that needed no repair. That program may have changed other things on this host too.
    */
   onRepaired: () => void;
+  /** Whether the listener is a task of this node, or its proxy. */
+  ownsListener: (listener: PortListener) => boolean;
 }
 
 /** For a controller that no agent listens to. */
@@ -46,6 +49,7 @@ export const NO_NETWORK_CALLBACKS: NetworkCallbacks = {
   onHostSubnets: () => undefined,
   onFaults: () => undefined,
   onRepaired: () => undefined,
+  ownsListener: () => false,
   onPaths: () => undefined,
   onAvoidedTasksChange: () => undefined,
 };

@@ -15,18 +15,16 @@ export function computeOwnPortEntries(
   managerPort: number | undefined,
   listeners: readonly OwnListener[],
 ): KernelEntries {
-  const keys =
-    managerPort === undefined
-      ? listeners.filter(listensOnWorkers).map(getListenerEntryKey)
-      : [entryKey.element('own_ports', managerPort), ...listeners.map(getListenerEntryKey)];
+  const own = managerPort === undefined ? listeners.filter(listensOnWorkers) : [{ address: '', port: managerPort }, ...listeners];
+  const keys = own.map(({ address, port }) => getListenerEntryKey(address, 'tcp', port));
   return new Map(keys.map((key) => [key, '']));
 }
 
 /**
  * Returns the listener's element in one of three nftables sets: `own_ports` has ports on all addresses, and
- * `own_ports_at` and `own_ports_at6` have pairs of an IPv4 or IPv6 address and a port.
+ * `own_ports_at` and `own_ports_at6` have those at one IPv4 or IPv6 address.
  */
-export function getListenerEntryKey({ address, port }: Pick<OwnListener, 'address' | 'port'>): string {
-  if (address === '') return entryKey.element('own_ports', port);
-  return entryKey.element(address.includes(':') ? 'own_ports_at6' : 'own_ports_at', address, port);
+export function getListenerEntryKey(address: string, protocol: string, port: number): string {
+  if (address === '') return entryKey.element('own_ports', protocol, port);
+  return entryKey.element(address.includes(':') ? 'own_ports_at6' : 'own_ports_at', address, protocol, port);
 }

@@ -34,6 +34,8 @@ const codecs = {
 
 /** The database key of the id of the node that the records belong to. */
 const NODE_KEY = 'node';
+/** The database key of `settledPorts`, which it has separated by spaces. */
+const SETTLED_PORTS_KEY = 'settled-ports';
 
 export class NetworkRecordStore {
   readonly #path: string;
@@ -44,6 +46,7 @@ export class NetworkRecordStore {
   #writer: BatchWriter;
   readonly #dirty = new Set<NetworkRecordId>();
   #writing: Promise<void> | undefined;
+  #settledPorts: ReadonlySet<string> = new Set();
   /**
    * The stage (WireGuard or plain VXLAN) of the connection to each peer, as `open` has read it, by the peer's node id.
    */
@@ -84,6 +87,15 @@ export class NetworkRecordStore {
     this.#writer = new BatchWriter(this.#db, { isOpen: false });
     return createEmptyNetworkChanges();
   }
+  /** The keys of the published ports that no program of this host can take any more (host-ports.ts). */
+  get settledPorts(): ReadonlySet<string> {
+    return this.#settledPorts;
+  }
+  set settledPorts(keys: ReadonlySet<string>) {
+    const changed = keys.symmetricDifference(this.#settledPorts);
+    this.#settledPorts = keys;
+    if (changed.size > 0) this.write(Array.from(changed, (key) => `port/${key}` as const));
+  }
   /** Writes these records soon, in the background. */
   write(recordIds: Iterable<NetworkRecordId>): void {
     for (const recordId of recordIds) this.#dirty.add(recordId);
@@ -109,7 +121,10 @@ export class NetworkRecordStore {
     }
     const changes = createEmptyNetworkChanges();
     for await (const [key, value] of this.#db.iterator())
-      if (key !== NODE_KEY) addRecord(changes, this.stages, key as NetworkRecordId, value);
+      if (key.includes('/')) addRecord(changes, this.stages, key as NetworkRecordId, value);
+    // Before 0.26.0, services had all their ports.
+    const settled = await this.#db.get(SETTLED_PORTS_KEY);
+    this.#settledPorts = new Set(settled ? Buffer.from(settled).toString().match(/\S+/g) : changes.update_ports.map(({ key }) => key));
     return changes;
   }
   async #writeAll(): Promise<void> {
@@ -120,7 +135,8 @@ export class NetworkRecordStore {
       try {
         // A newly created database does not contain its node's id yet.
         const owner = { type: 'put' as const, key: NODE_KEY, value: Buffer.from(this.#nodeId) };
-        await this.#writer.write([owner, ...recordIds.map((recordId) => this.#toOperation(recordId))]);
+        const ports = { type: 'put' as const, key: SETTLED_PORTS_KEY, value: Buffer.from([...this.#settledPorts].join(' ')) };
+        await this.#writer.write([owner, ports, ...recordIds.map((recordId) => this.#toOperation(recordId))]);
         if (recordIds.some((recordId) => getRecordKind(recordId) === 'pair'))
           await this.#db.put(owner.key, owner.value, { sync: true });
       } catch (error) {

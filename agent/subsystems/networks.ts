@@ -16,7 +16,7 @@ import type { TaskLookup } from './task-lookup.js';
 
 interface NetworkDependencies {
   engine: Pick<EngineSubsystem, 'lastInfo'>;
-  tasks: Pick<TaskLookup, 'getNameservers' | 'waitForContainerId' | 'handleNetworkDisconnect'>;
+  tasks: Pick<TaskLookup, 'getNameservers' | 'waitForContainerId' | 'handleNetworkDisconnect' | 'publishesPort'>;
   logKeeper: Pick<LogKeeper, 'addRequests'> | undefined;
   send: SessionSender;
   /** Called when the result of `describe`, or the controller's faults, have changed. */
@@ -119,6 +119,7 @@ export class NetworkSubsystem {
         onHostChange();
       },
       onRepaired: onHostChange,
+      ownsListener: (listener) => tasks.publishesPort(listener.port) || this.proxy?.ownsListener(listener) === true,
       onAttached: (containers) => this.sessionHandler.reportAttached(containers),
       onAvoidedTasksChange: () => this.sessionHandler.updateAvoidedTasks(),
       onLeft: (containerId) => tasks.handleNetworkDisconnect(containerId),

@@ -41,6 +41,9 @@ export class TaskLookup {
   getNameservers(taskId: string): readonly string[] {
     return this.#worker?.getNameservers(taskId) ?? [];
   }
+  publishesPort(port: string): boolean {
+    return this.#worker?.publishesPort(port) ?? false;
+  }
   async waitForContainerId(taskId: string, signal: AbortSignal): Promise<string | undefined> {
     return this.#worker?.waitForContainerId(taskId, signal);
   }

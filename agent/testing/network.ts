@@ -21,13 +21,13 @@ import type { CommandRunner } from '../network/commands.js';
 import type { ProgramResult } from '../network/launcher.js';
 import { DnsNameTable } from '../network/dns/names.js';
 import { NodeNetworkController } from '../network/network-controller.js';
-import { NO_NETWORK_CALLBACKS } from '../network/options.js';
+import { NO_NETWORK_CALLBACKS, type NetworkCallbacks } from '../network/options.js';
 import { FALLBACK_TABLE } from '../../host/network/fallback-table.js';
 import { BRIDGE_OPTION, ERROR_INLET_PREFIX, WIREGUARD_DEVICE } from '../../host/network/device-names.js';
 import { FakeFilters } from './fake-mtu-errors.js';
 import { FakeTable } from './fake-table.js';
 import { FakeTunnel } from './fake-tunnel.js';
-import type { PathCallbacks, PathProbeOptions } from '../network/paths/path-controller.js';
+import type { PathProbeOptions } from '../network/paths/path-controller.js';
 import type { HostDevice } from '../network/readback.js';
 import { RESETS_REMOVAL_SCRIPT } from '../../host/network/resets-table.js';
 import { findPackaging } from '../../host/distributions.js';
@@ -97,7 +97,7 @@ export function node(t: TestContext, log = silentLog) {
   /** Number of calls of `onRepaired`. */
   const repairs = { count: 0 };
   const names = { table: new DnsNameTable(new NetworkRecordIndex(), 'self') };
-  const open = async (paths: Partial<PathProbeOptions & PathCallbacks> = {}): Promise<NodeNetworkController> => {
+  const open = async (paths: Partial<PathProbeOptions & NetworkCallbacks> = {}): Promise<NodeNetworkController> => {
     const networks: NodeNetworkController = new NodeNetworkController({
       nodeId: 'self',
       engine,

@@ -35,7 +35,7 @@ interface PlannedSources extends PlannedFiles {
 }
 
 export async function withFindings(context: DeployContext, planned: PlannedSources): Promise<DeploySources> {
-  const { plan, sources, wanted, mentions, history, isEdit } = planned;
+  const { plan, sources, mentions, history, isEdit } = planned;
   const unset = findUnsetVariables(plan, mentions);
   const changedServices = plan.operations.flatMap((operation) =>
     operation.kind === 'service' && operation.action !== 'unchanged' && !operation.isRetry ? operation.name : [],
@@ -61,7 +61,6 @@ export async function withFindings(context: DeployContext, planned: PlannedSourc
       changed_services: changedServices,
       reread_values: rereadValues,
       earlier_backups: planned.earlierBackups,
-      inactive_services: wanted.inactiveServices ?? [],
       build_variables: buildVariables,
     },
   };

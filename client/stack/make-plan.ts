@@ -35,6 +35,7 @@ import { fetchStackHistory, type StackHistory } from '../history.js';
 import { checkLocalValues } from './local-values.js';
 import { isUnchangedRedeploy } from './unchanged.js';
 import { checkNoValuesLost, withLatestVariables } from './variables.js';
+import { listUnselectedServices } from './unselected-services.js';
 import type { Warning } from '../../model/warnings/warning.js';
 
 /**
@@ -139,6 +140,7 @@ export async function planDeploy(
     images,
     failedJobs,
     prune,
+    unpruned: listUnselectedServices(request, services, history.revisions),
   };
   const { converted = [] } = request.files ?? {};
   const basePlan = computePlan(input);

@@ -63,10 +63,10 @@ export const SETS = {
   ingress: defineSet('ifname', [0]),
   /** Bridges of internal networks, which lead only to their own containers. */
   internal: defineSet('ifname', [0]),
-  /** TCP ports that this node uses itself, at all addresses or at one. It keeps them even if a service publishes them. */
-  own_ports: defineSet('inet_service'),
-  own_ports_at: defineSet('ipv4_addr . inet_service'),
-  own_ports_at6: defineSet('ipv6_addr . inet_service'),
+  /** Ports that swarmd or another program of this host uses, at all addresses or at one. No service gets them. */
+  own_ports: defineSet('inet_proto . inet_service'),
+  own_ports_at: defineSet('ipv4_addr . inet_proto . inet_service'),
+  own_ports_at6: defineSet('ipv6_addr . inet_proto . inet_service'),
   /** This node's own addresses in its networks, without virtual IPs. */
   gateways: defineSet('ifname . ipv4_addr', [0]),
   node_addresses: defineMap('ifname : ipv4_addr', [0]),
@@ -154,7 +154,7 @@ const SHORT_TIMEOUT_SECONDS = { syn_sent: 1, time_wait: 1, close: 1 };
 
 const formatHex = (number: number): string => `0x${(number >>> 0).toString(16).padStart(8, '0')}`;
 const buildOwnPortRules = (verdict: string): string[] =>
-  ['tcp dport @own_ports', 'ip daddr . tcp dport @own_ports_at', 'ip6 daddr . tcp dport @own_ports_at6'].map(
+  ['meta l4proto . th dport @own_ports', 'ip daddr . meta l4proto . th dport @own_ports_at', 'ip6 daddr . meta l4proto . th dport @own_ports_at6'].map(
     (match) => `${match} ${verdict}`,
   );
 

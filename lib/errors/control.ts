@@ -42,6 +42,10 @@ export const controlErrors = {
     'FAILED_PRECONDITION',
   ),
   PORT_IN_USE: defineError("port '{port}' is already in use by service '{name}' ({id}) as {how}", 'INVALID_ARGUMENT'),
+  HOST_PORT_IN_USE: defineError(
+    '{conflicts}. A program of a host keeps its port. Stop it or move it, or publish another port',
+    'FAILED_PRECONDITION',
+  ),
   PORT_RESERVED: defineError(
     "port '{port}' cannot be published in ingress mode: the cluster uses it for {use}",
     'INVALID_ARGUMENT',

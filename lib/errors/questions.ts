@@ -23,16 +23,13 @@ export const questionErrors = {
   OTHER_REPOSITORY: defineQuestion('deploy over the stack', 'Deploy from this repository?'),
   REPLACED_EDIT: defineQuestion('replace the edit', 'Replace the edit?'),
   OMITTED_FILE: defineQuestion('deploy with only these files', 'Deploy with only these files?'),
-  UNSELECTED_SERVICE: defineQuestion('remove it', 'Remove it?'),
   EMPTY_VARIABLE: defineQuestion('go on with the empty value', 'Go on with the empty value?'),
   CHANGED_VARIABLE: defineQuestion('go on with the other value', 'Go on with the other value?'),
   BUILD_VARIABLE: defineQuestion('go on without those values', 'Go on without those values?'),
   ENV_FILE_SYNTAX: defineQuestion('go on with these values', 'Go on with these values?'),
   DATABASE_PASSWORD: defineQuestion('change the variable anyway', 'Change the variable anyway?'),
-  PORT_TAKEOVER: defineQuestion('publish the port anyway', 'Publish the port anyway?'),
   OPEN_DATABASE: defineQuestion('publish the port anyway', 'Publish the port anyway?'),
   APPEND_ONLY: defineQuestion('go on after that', 'Restart it with the append-only file?'),
-  DUMP_PIPE: defineQuestion('keep the pipe', 'Keep the pipe?'),
   RARER_BACKUPS: defineQuestion('go on with the rarer backups', 'Go on with the rarer backups?'),
 };
 

@@ -69,6 +69,7 @@ import { requestRenewals } from '../services/pulls/system-image-writes.js';
 import { toDeployProposal, toPreviewProposal } from '../services/questions/proposals.js';
 import { checkServerReplicas } from '../rules/validate/server-replicas.js';
 import { collectQuestions } from '../services/questions/rules.js';
+import { checkHostPorts } from '../services/requests/host-ports.js';
 import { rebalance } from '../services/rebalance/rebalance.js';
 import { listHeldVolumes, purgeStack, recoverObjects } from '../services/removals/requests.js';
 import { createConfigApi, createSecretApi } from '../services/requests/payload-api.js';
@@ -160,17 +161,22 @@ function createMethod(options: ClusterApiOptions, { name, method }: ControlCallI
 const createQuestionFinder =
   (options: ClusterApiOptions, { signal, caller }: ClusterCall): QuestionFinder =>
   async (proposal) => {
-    // This is no question, since no consent would make it harmless.
-    if (!proposal.isRollback) for (const { spec } of proposal.services) checkServerReplicas(options.store.view, spec);
+    const { view } = options.store;
+    const call: ClusterCall = { caller: { kind: 'local' }, signal };
+    const cluster = buildClusterMethods(
+      (callInfo) =>
+        (...args) =>
+          createMethod(options, callInfo)(...args),
+    );
+    // These are no questions, since no consent would make them harmless.
+    const specs = proposal.isRollback ? [] : proposal.services.map(({ spec }) => spec);
+    for (const spec of specs) checkServerReplicas(view, spec);
+    await checkHostPorts(view, specs, (ports) => cluster.findListeners({ ports }, call));
     return collectQuestions(proposal, {
-      view: options.store.view,
+      view,
       now: options.clock.now(),
-      cluster: buildClusterMethods(
-        (callInfo) =>
-          (...args) =>
-            createMethod(options, callInfo)(...args),
-      ),
-      call: { caller: { kind: 'local' }, signal },
+      cluster,
+      call,
       holder: findRestrictedHolder(caller),
       callNode: options.callNode,
     });

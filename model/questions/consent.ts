@@ -20,10 +20,13 @@ export interface ConsentFields {
 const REMOVED_CODES: ReadonlySet<string> = new Set([
   'BRIDGE_FILTER',
   'DATA_WAIT',
+  'DUMP_PIPE',
   'LOST_PATH',
+  'PORT_TAKEOVER',
   'SECOND_SERVER',
   'SSH_PORT',
   'UNLISTED_CERTIFICATES',
+  'UNSELECTED_SERVICE',
 ]);
 
 const FINGERPRINT = /@[0-9a-f]{8}$/;

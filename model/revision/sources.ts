@@ -32,7 +32,6 @@ export const NO_FINDINGS: DeployFindings = {
   changed_services: [],
   reread_values: [],
   earlier_backups: '',
-  inactive_services: [],
   build_variables: [],
 };
 
@@ -50,15 +49,15 @@ export const describeVariableSources = ({ variables }: DeploySources): string =>
 export const describeSourceFiles = ({ files }: DeploySources): string => files.join(', ');
 
 /**
- * Returns the last deploy whose files had the service. A rollback or a change of stored variables has a step for every
- * service, but only repeats the files of an earlier revision.
+ * Returns the files of the last deploy that had the service, or undefined if the history does not tell. A rollback or a
+ * change of stored variables has a step for every service, but only repeats the files of an earlier revision.
  */
-export function findDeployOfService(history: readonly StackRevision[], service: string): StackRevision | undefined {
+export function findServiceFiles(history: readonly StackRevision[], service: string): string[] | undefined {
   const repeatsFiles = ({ sources }: StackRevision, index: number): boolean =>
     Boolean(sources?.definition_id) &&
     history.slice(0, index).some((earlier) => earlier.sources?.definition_id === sources?.definition_id);
   return history.findLast(
     (revision, index) =>
       !repeatsFiles(revision, index) && revision.steps.some((step) => step.service === service && !step.removes),
-  );
+  )?.sources?.files;
 }

@@ -37,6 +37,8 @@ export interface PlanInput {
   /** Names of the database migration jobs whose last execution has failed. */
   failedJobs?: ReadonlySet<string>;
   prune: boolean;
+  /** Names of services that stay even with `prune`. */
+  unpruned?: readonly string[];
 }
 
 /**

@@ -45,6 +45,7 @@ interface ServicePlanInput {
   /** The names of the migrations whose last run has failed. */
   failedJobs?: ReadonlySet<string>;
   prune: boolean;
+  unpruned?: readonly string[];
 }
 
 /**
@@ -71,9 +72,11 @@ export function planServices(input: ServicePlanInput): ServiceOperation[] {
     const linked = keepDependencies(kept, current, wanted.linkedDependencies?.[spec.name] ?? []);
     return { current, spec: postponeLabelRecord(linked, current) };
   });
+  const isPruned = (spec: ServiceSpec): boolean =>
+    prune && !input.unpruned?.includes(getPreDeployTarget(spec) ?? spec.name);
   // A pre-deploy job is removed when its owner no longer has the `x-pre-deploy` key, even without `prune`, since the
   // key is just a setting of the owner.
-  const servicesToRemove = stackServices.filter(({ spec }) => !planned.has(spec.name) && (prune || findOwner(spec)));
+  const servicesToRemove = stackServices.filter(({ spec }) => !planned.has(spec.name) && (isPruned(spec) || findOwner(spec)));
   const changes = sortForDeploy(pairs).map(({ current, spec }) => {
     const change = { why: explainJobChange(spec, failedJobs), ...planServiceChange(current, spec, networks.stored) };
     return failedJobs.has(spec.name) ? describeAsRetry(change) : change;

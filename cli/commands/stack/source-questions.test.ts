@@ -186,27 +186,27 @@ test('a deploy asks if a value changes because its source is gone, but not after
 
 const TWO_FILES = { 'compose.yaml': compose(service('web')), 'db.yaml': compose(service('db')) };
 
-test('a commit removes what it has deleted, and asks about what it does not select', async (t) => {
+test('a commit removes what it has deleted, and leaves running what it does not select', async (t) => {
   const { deploy, commit, listServices } = await startShop(t);
   await deploy(TWO_FILES, 0, '-c compose.yaml -c db.yaml');
-  assert.match(await commit(TWO_FILES, 1), /shop_db would be removed: it was deployed with db\.yaml/);
+  await commit(TWO_FILES);
   await deploy({ ...TWO_FILES, ...web('init: true') }, 0, '-c compose.yaml --accept omitted-file');
-  assert.match(await commit(TWO_FILES, 1), /UNSELECTED_SERVICE=shop_db/);
+  assert.match(await commit(TWO_FILES), /shop_db is not in the file, and stays/);
+  assert.deepEqual(listServices(), ['shop_db', 'shop_web']);
 
-  const profiled = { 'compose.yaml': compose(service('web'), service('db', 'profiles: [data]')) };
+  const profiled = { 'compose.yaml': compose(service('web', 'init: true'), service('db', 'profiles: [data]')) };
   await deploy(profiled, 0, '--profile data');
-  assert.match(await commit(profiled, 1), /shop_db would be removed: it is in no active profile/);
-  await commit(profiled, 0, { profiles: ['data'] });
+  assert.match(await commit(profiled), /shop_db is in no active profile, and stays/);
   assert.deepEqual(listServices(), ['shop_db', 'shop_web']);
   await commit(TWO_FILES, 0, { profiles: ['data'] });
   assert.deepEqual(listServices(), ['shop_web']);
 });
 
-test('a commit that selects no service fails, whatever is accepted', async (t) => {
+test('a commit that selects no service fails', async (t) => {
   const { deploy, commit, listServices } = await startShop(t);
   const files = web('profiles: [prod]');
   await deploy(files, 0, '--profile prod');
-  assert.match(await commit(files, 1, {}, ['UNSELECTED_SERVICE']), /selects no service/);
+  assert.match(await commit(files, 1), /selects no service/);
   assert.deepEqual(listServices(), ['shop_web']);
 });
 

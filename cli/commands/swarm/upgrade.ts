@@ -1,4 +1,5 @@
 /** `swarm upgrade`: a rolling upgrade of swarm-ts on all nodes over SSH, after a backup of the managers' state. */
+import { Option } from 'commander';
 import { existsSync } from 'node:fs';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { nanosToMillis, formatRfc3339 } from '../../../lib/clock.js';
@@ -60,6 +61,8 @@ export const addCommand: AddCommand = (command, app) => {
     .option('--backup <file>', 'Where to write the backup (default: a new file in ~/.local/state/swarm/backups)')
     .option('--skip <node>', 'Leave this node as it is', collectValues)
     .option('--timeout <duration>', 'How long a node may take to become healthy after its restart', '1m')
+    // Scripts may still answer the questions of 0.25.0.
+    .addOption(new Option('--accept <question>').hideHelp())
     .addHelpText('after', HELP)
     .action(app.action<Options>(([file], options) => upgrade(app, file, options)));
 };

@@ -74,41 +74,38 @@ test('mesh: every node accepts TCP and UDP clients, with or without a task; serv
         assert.equal((await ask(cluster, 'h5', `http://${cluster.address(node)}:${port}/`)).server, server?.id);
     },
   );
-  await chapter(
-    'a service takes the port of a program only with consent, which Docker’s command cannot give',
-    async () => {
-      await cluster.lab.startProgram('h3', 'web', ['busybox', 'httpd', '-f', '-p', '127.0.0.1:8050']);
-      await until('it listens', async () => (await cluster.lab.must('h3', ['ss', '-Hltn', 'sport = :8050'])) !== '');
-      const question = /port 8050\/tcp is in use by busybox on h3: .* run swarm with --accept port-takeover/;
-      const create = ['--name', 'new', '--publish', '8050:80', 'busybox', 'sleep', '100'];
-      const docker = ['env', 'DOCKER_HOST=unix:///run/swarm/docker.sock', 'docker'];
-      for (const command of [['swarm'], docker]) {
-        const { code, stderr } = await cluster.lab.exec('h1', [...command, 'service', 'create', ...create]);
-        assert.deepEqual([code, question.test(stderr)], [1, true], stderr);
-      }
-      await cluster.swarm('service', 'create', '--accept', 'port-takeover', ...create);
-      const run = [...docker, 'run', '--rm', '--publish', '8050:80', 'busybox', 'true'];
-      const isRefused = async (host: string): Promise<boolean> => {
-        const { code, stderr } = await cluster.lab.exec(host, run);
-        return code === 125 && stderr.includes('Bind for 0.0.0.0:8050 failed: port is already allocated');
-      };
-      for (const host of ['h2', 'h3'])
-        await until(`docker run on ${host} is refused the port`, () => isRefused(host), { everyMs: 200 });
-      await cluster.swarm('service', 'rm', 'new');
-    },
-  );
-  await chapter('a node keeps the port of its sshd, even with consent', async () => {
+  await chapter('a program keeps its port, and so does a service', async () => {
+    const startProgram = async (port: number): Promise<void> => {
+      await cluster.lab.startProgram('h3', `web${port}`, ['busybox', 'httpd', '-f', '-p', String(port)]);
+      await until('it listens', async () => (await cluster.lab.must('h3', ['ss', '-Hltn', `sport = :${port}`])) !== '');
+    };
+    await startProgram(8050);
+    const create = ['service', 'create', '--name', 'new', '--publish', '8050:80', 'busybox', 'sleep', '100'];
+    const docker = ['env', 'DOCKER_HOST=unix:///run/swarm/docker.sock', 'docker'];
+    for (const command of [['swarm'], docker]) {
+      const { code, stderr } = await cluster.lab.exec('h1', [...command, ...create]);
+      assert.deepEqual([code, stderr.includes('port 8050/tcp is in use by busybox on h3')], [1, true], stderr);
+    }
+
+    await createProbe(cluster, 'git', ['--publish', `8051:${HTTP}`, '--publish', `22:${HTTP}`]);
+    await cluster.swarm('network', 'verify');
+    const run = [...docker, 'run', '--rm', '--publish', '8051:80', 'busybox', 'true'];
+    for (const host of ['h2', 'h3']) {
+      const { code, stderr } = await cluster.lab.exec(host, run);
+      assert.ok(code === 125 && stderr.includes('Bind for 0.0.0.0:8051 failed: port is already allocated'), stderr);
+    }
+    await startProgram(8051);
     const ssh = await LabSsh.of(cluster.lab);
     await ssh.serve('h2');
-    const env = await ssh.client('h5');
-    await createProbe(cluster, 'git', ['--accept', 'port-takeover', '--publish', `22:${HTTP}`]);
     await cluster.swarm('network', 'verify');
-    assert.equal(
-      (await ask(cluster, 'h5', `http://${cluster.address('h3')}:22/`)).server,
-      cluster.running('git')[0]?.id,
-    );
+    for (const port of [8051, 22]) {
+      const { server } = await ask(cluster, 'h5', `http://${cluster.address('h3')}:${port}/`);
+      assert.equal(server, cluster.running('git')[0]?.id);
+    }
+    const env = await ssh.client('h5');
     const login = ['ssh', '-o', 'BatchMode=yes', `root@${cluster.address('h2')}`, 'hostname'];
-    assert.equal((await cluster.lab.must('h5', login, { env })).trim(), 'h2');
+    const logsIn = async (): Promise<boolean> => (await cluster.lab.exec('h5', login, { env })).stdout.trim() === 'h2';
+    await until('sshd has its port', logsIn);
     await cluster.swarm('service', 'rm', 'git');
   });
   await chapter('127.0.0.1 means only that, and an address of a node only that one', async () => {

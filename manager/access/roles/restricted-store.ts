@@ -213,7 +213,7 @@ export const REQUEST_CHECKS: {
   // The images need no check: the answer names no node, and a task of the image would reveal the same.
   findImageVolumes: ({ lookups }, authorizer, view) =>
     lookups.forEach(({ services }) => checkLoginOwners(services, authorizer, view)),
-  findListeners: () => undefined, // only names the programs that a published port would displace
+  findListeners: () => undefined, // only names the programs that have a port
   listBackups: ({ ref }, authorizer) => {
     if (ref === MANAGERS_VOLUME_ID || ref === '')
       authorizer.throwAdminRequired('a list of other backups than those of one volume');

@@ -16,6 +16,7 @@ import { findTaskPullRecord } from '../../rules/tasks/pulled-image.js';
 import { createTask } from '../../rules/tasks/task.js';
 import { listBoundServices } from '../../rules/volumes/find.js';
 import { findBackupOrigin, findPolicyVolume, type RestoreRequest } from './choice.js';
+import { withPipefail } from './pipefail.js';
 
 /**
  * Builds a loader, whose `ready` command succeeds once it can run its `load` command. It resembles a new task of the
@@ -45,9 +46,10 @@ export const buildDumpLoader: LoaderBuilder = (context, volume, request) => {
   if (denial) throw createError(`which a command in a container must load, but ${denial}`);
   const loader = buildLoaderFromService(context, service, sourceVolume, request.node_id);
   if (!loader) throw createError(`but its service ${policy.service} no longer mounts it`);
+  const load = withPipefail(policy.load);
   if (policy.load_offline)
-    return { ...loader, task: toIdleTask(loader.task), ready: ['sh', '-c', ':'], load: policy.load };
-  return { ...loader, ready: policy.ready, load: policy.load };
+    return { ...loader, task: toIdleTask(loader.task), ready: ['sh', '-c', ':'], load };
+  return { ...loader, ready: policy.ready, load };
 };
 
 /**

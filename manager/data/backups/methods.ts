@@ -8,6 +8,7 @@ import { must } from '../../../lib/assert.js';
 import type { BackupMethodName } from '../../../model/volume/methods/method.js';
 import type { BackupPolicy } from '../../../proto/types.js';
 import type { WalArchiver, BackupMethodDriver } from './driver.js';
+import { withPipefail } from './pipefail.js';
 import { POSTGRES_DRIVER } from './postgres/driver.js';
 
 /**
@@ -26,7 +27,7 @@ const FILES_DRIVER: BackupMethodDriver = {
  */
 const DUMP_DRIVER: BackupMethodDriver = {
   step: 'storing the dump',
-  getSource: ({ policy, inTask }) => ({ kind: 'dump', ...inTask(policy.dump) }),
+  getSource: ({ policy, inTask }) => ({ kind: 'dump', ...inTask(withPipefail(policy.dump)) }),
 };
 
 const DRIVERS: Record<BackupMethodName, BackupMethodDriver> = {

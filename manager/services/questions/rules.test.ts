@@ -5,7 +5,6 @@ import { makeNode, makeServiceSpec } from '../../../proto/objects.js';
 import type { StoreView } from '../../store/types.js';
 import { findIgnoredSnapshots } from './append-only.js';
 import type { QuestionContext, QuestionRule } from './context.js';
-import { findDumpPipes } from './dump-pipe.js';
 import { findOpenDatabases } from './open-database.js';
 
 async function ask(rule: QuestionRule, spec: ServiceSpecInput, before: ServiceSpecInput | null, addr = '10.0.0.1') {
@@ -57,14 +56,4 @@ test('an append-only file is asked about only if Redis has kept a snapshot in th
   assert.equal(await ask(findIgnoredSnapshots, appending, redis('keys')), 'APPEND_ONLY');
   for (const before of [null, appending, redis('other'), redis('keys', '--save', '')])
     assert.equal(await ask(findIgnoredSnapshots, appending, before), '');
-});
-
-test('a pipe in a dump is asked about when it is new, unless it passes failures on', async () => {
-  const dump = (script: string): ServiceSpecInput => ({
-    volumes: [{ source: 'db', backup: { method: 'dump', dump: ['sh', '-c', script] } }],
-  });
-  assert.equal(await ask(findDumpPipes, dump('pg_dump | gzip'), dump('pg_dump')), 'DUMP_PIPE');
-  assert.equal(await ask(findDumpPipes, dump('pg_dump | gzip'), dump('pg_dump | gzip')), '');
-  for (const script of ['pg_dump || exit 1', 'set -o pipefail; pg_dump | gzip'])
-    assert.equal(await ask(findDumpPipes, dump(script), null), '');
 });

@@ -11,13 +11,11 @@ import { findAppUpgradeRisks } from './app-upgrades.js';
 import { findIgnoredSnapshots } from './append-only.js';
 import type { QuestionContext, QuestionRule } from './context.js';
 import { findNewDatabasePasswords } from './database-password.js';
-import { findDumpPipes } from './dump-pipe.js';
 import { findKeycloakOverlaps } from './keycloak.js';
 import { findOpenDatabases } from './open-database.js';
-import { findPortTakeovers } from './port-takeover.js';
 import { findRarerBackups } from './rarer-backups.js';
 import { findRenamedStack } from './renamed-stack.js';
-import { findOmittedFiles, findOtherRepository, findReplacedEdit, findUnselectedServices } from './sources.js';
+import { findOmittedFiles, findOtherRepository, findReplacedEdit } from './sources.js';
 import { findChangedVariables, findEmptyVariables, findRereadValues, findUnreadBuildVariables } from './variables.js';
 import { findForeignVolumes, findSplitData, findUnrestoredBackups } from './volumes.js';
 
@@ -27,7 +25,6 @@ const RULES: readonly QuestionRule[] = [
   findOtherRepository,
   findReplacedEdit,
   findOmittedFiles,
-  findUnselectedServices,
   findEmptyVariables,
   findChangedVariables,
   findUnreadBuildVariables,
@@ -35,9 +32,7 @@ const RULES: readonly QuestionRule[] = [
   // What it does to services.
   findNewDatabasePasswords,
   findIgnoredSnapshots,
-  findDumpPipes,
   findRarerBackups,
-  findPortTakeovers,
   findOpenDatabases,
   findAppUpgradeRisks,
   (proposal, context) =>

@@ -296,7 +296,7 @@ test('networks: requests for listeners that arrive during a query share the next
   const listChecks = () => agent.got.flatMap(({ network_check }) => network_check ?? []);
   const answer = async () => {
     const { check_id, ports } = listChecks().at(-1)!;
-    const listeners = ports.map((port) => ({ port, program: 'nginx' }));
+    const listeners = ports.map((port) => ({ port, address: '', program: 'nginx' }));
     const report = { check_id, sequence: 0, err: '', notes: [], paths: [], coded_facts: [], listeners };
     agent.session.receive({ network_report: report });
     await clock.advance(0);

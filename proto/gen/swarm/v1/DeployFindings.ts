@@ -9,7 +9,6 @@ export interface DeployFindingsInput {
   'replaced_edit'?: (string);
   'changed_services'?: (string)[];
   'reread_values'?: (string)[];
-  'inactive_services'?: (string)[];
   'earlier_backups'?: (string);
   'build_variables'?: (_swarm_v1_VariableFindingInput)[];
 }
@@ -21,7 +20,6 @@ export interface DeployFindings {
   'replaced_edit': (string);
   'changed_services': (string)[];
   'reread_values': (string)[];
-  'inactive_services': (string)[];
   'earlier_backups': (string);
   'build_variables': (_swarm_v1_VariableFinding)[];
 }

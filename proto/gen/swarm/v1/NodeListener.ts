@@ -5,10 +5,12 @@ export interface NodeListenerInput {
   'port'?: (string);
   'program'?: (string);
   'hostname'?: (string);
+  'address'?: (string);
 }
 
 export interface NodeListener {
   'port': (string);
   'program': (string);
   'hostname': (string);
+  'address': (string);
 }

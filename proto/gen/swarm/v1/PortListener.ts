@@ -4,9 +4,11 @@
 export interface PortListenerInput {
   'port'?: (string);
   'program'?: (string);
+  'address'?: (string);
 }
 
 export interface PortListener {
   'port': (string);
   'program': (string);
+  'address': (string);
 }
