@@ -1,5 +1,5 @@
 /** Keeps a task from starting on older data than its service has already written on this node. */
-import { SwarmError } from '../../lib/errors.js';
+import { swarmError } from '../../lib/errors.js';
 import { getDataEpoch } from '../../model/dataset/admit.js';
 import { formatLocation, isSameLocation, listTrackedMounts } from '../../model/directories/write-records.js';
 import type { Task, WriteRecord } from '../../proto/types.js';
@@ -14,6 +14,6 @@ export function checkNoNewerWrites(task: Task, records: readonly WriteRecord[]):
     service === task.service_name && epoch > getDataEpoch(task);
   const newer = records.find((record) => isLater(record) && !mounts.some((mount) => isSameLocation(mount, record)));
   if (!newer || !mounts.some(({ isWritable }) => isWritable)) return;
-  const message = `${task.service_name} would get older data: it has since used the ${formatLocation(newer)}`;
-  throw new SwarmError('OLDER_DATA', message);
+  const changes = `${task.service_name} would get older data: it has since used the ${formatLocation(newer)}`;
+  throw swarmError('OLDER_DATA', { changes });
 }

@@ -1,9 +1,10 @@
 /** The errors that ask a user for consent. The code of each is also the code of its question (model/questions/). */
 import { defineError } from './row.js';
 
-/** `action` is what a consent allows. A terminal asks with `prompt`. */
-const defineQuestion = <const Action extends string>(action: Action, prompt: string) => ({
-  ...defineError(`{changes}. To ${action}, run swarm with {flags}` as const, 'FAILED_PRECONDITION'),
+/** A question's error ends with "To `action`, run swarm with" and its consents. A terminal asks with `prompt`. */
+const defineQuestion = (action: string, prompt: string) => ({
+  ...defineError('{changes}', 'FAILED_PRECONDITION'),
+  action,
   prompt,
 });
 

@@ -1,6 +1,6 @@
 /** Questions, and the errors that carry them to users. */
-import { SwarmError, swarmError } from '../../lib/errors.js';
-import { isQuestionCode, type QuestionCode } from '../../lib/errors/questions.js';
+import { SwarmError } from '../../lib/errors.js';
+import { isQuestionCode, questionErrors, type QuestionCode } from '../../lib/errors/questions.js';
 import { mergeSentences } from '../../lib/merge-sentences.js';
 import type { Question } from '../../proto/gen/swarm/v1/Question.js';
 import {
@@ -51,11 +51,9 @@ export const mergeQuestions = (questions: readonly Question[]): Question[] =>
 /** Returns the question's text, and how to answer it. A manager of another release may ask what this one does not. */
 export function describeQuestion(question: Question): string {
   const { code, text } = question;
-  const flags = formatConsentFlags([question]);
-  if (isQuestionCode(code)) return swarmError(code, { changes: text, flags }).message;
-  return isConsentCode(code)
-    ? `${text}. To go on, run swarm with ${flags}`
-    : `${text}. This command is too old to accept that. Upgrade swarm-ts where it runs`;
+  if (!isConsentCode(code)) return `${text}. This command is too old to accept that. Upgrade swarm-ts where it runs`;
+  const action = isQuestionCode(code) ? questionErrors[code].action : 'go on';
+  return `${text}. To ${action}, run swarm with ${formatConsentFlags([question])}`;
 }
 
 /** The error has the code of the first question, and a line for each code. */

@@ -1,5 +1,5 @@
 /** Makes the writes of an advised rollback, with consent to all that it asks about data. */
-import { SwarmError, swarmError } from '../../../lib/errors.js';
+import { swarmError } from '../../../lib/errors.js';
 import type { AdvisedCommand } from '../../../model/advice/trials.js';
 import type { ProposedServices } from '../../../model/dataset/comparison.js';
 import { findRollbackTarget, hasRevisionFailed } from '../../../model/revision/stack-history.js';
@@ -25,7 +25,7 @@ export const draftRollback = (moment: StoreMoment, rollback: Rollback, write: Dr
 function listQuestions(moment: StoreMoment, proposed: ProposedServices, isStackRollback: boolean): string[] {
   for (const spec of proposed.specs) {
     const later = findLaterVersion(moment.view, spec, proposed.specs, isStackRollback);
-    if (later) throw new SwarmError('EARLIER_IMAGE', `${spec.name}: ${later.risk}`);
+    if (later) throw swarmError('EARLIER_IMAGE', { changes: `${spec.name}: ${later.risk}` });
   }
   return findDataRisks(moment, proposed).questions.map(({ text }) => text);
 }
