@@ -25,7 +25,8 @@ function talk() {
       test: () => Promise.resolve({ paths: [], facts: [ALTERED], notes: ['a narrow path'] }),
       avoidedTasks: new Set<string>(),
     },
-    findListeners: (ports: readonly string[]) => Promise.resolve(ports.map((port) => ({ port, address: '', program: 'nginx' }))),
+    findListeners: (ports: readonly string[]) =>
+      Promise.resolve(ports.map((port) => ({ port, address: '', program: 'nginx' }))),
   };
   const reply = (message: AgentMessageInput): void => void said.push(message);
   const it = new NetworkSessionHandler({ networks, clock, send: reply });

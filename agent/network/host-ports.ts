@@ -49,7 +49,9 @@ export class HostPortArbiter {
     for (const port of published) {
       const { key, host_ip, protocol, published_port } = port;
       const wasSettled = store.settledPorts.has(key);
-      const owners = listeners.filter((each) => isSameSocket(each, port, hostAddresses) && (!wasSettled || isSshServer(each)));
+      const owners = listeners.filter(
+        (each) => isSameSocket(each, port, hostAddresses) && (!wasSettled || isSshServer(each)),
+      );
       for (const owner of owners) {
         entries.set(getListenerEntryKey(owner.address || host_ip, protocol, published_port), '');
         if (!wasSettled) conflicts.add(describeListener(owner));

@@ -6,7 +6,11 @@ import { isLocalResolver } from '../../host/network/dns-rules.js';
 /** `ports` have the form "tcp/8080". Throws COMMAND_FAILED. */
 export async function findPortListeners(commands: CommandRunner, ports: readonly string[]): Promise<PortListener[]> {
   const list = async (...flags: string[]): Promise<PortListener[]> =>
-    parsePortListeners(await runForOutput(commands, ['ss', '-H', '-l', '-n', '-t', '-u', ...flags]), ports, process.pid);
+    parsePortListeners(
+      await runForOutput(commands, ['ss', '-H', '-l', '-n', '-t', '-u', ...flags]),
+      ports,
+      process.pid,
+    );
   // For the names of programs, ss reads the open files of every process.
   return ports.length === 0 || (await list()).length === 0 ? [] : list('-p');
 }

@@ -14,7 +14,11 @@ test('own ports: a node keeps each listener at its address, and a worker only th
     entryKey.element('own_ports_at', '10.0.0.1', 'tcp', 2443),
     entryKey.element('own_ports_at6', 'fd00::1', 'tcp', 9323),
   ];
-  const ofManager = [entryKey.element('own_ports', 'tcp', 2377), entryKey.element('own_ports', 'tcp', 2376), ...ofWorker];
+  const ofManager = [
+    entryKey.element('own_ports', 'tcp', 2377),
+    entryKey.element('own_ports', 'tcp', 2376),
+    ...ofWorker,
+  ];
   assert.deepEqual([...computeOwnPortEntries(undefined, listeners).keys()], ofWorker);
   assert.deepEqual([...computeOwnPortEntries(2377, listeners).keys()], ofManager);
 });

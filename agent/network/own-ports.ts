@@ -15,7 +15,8 @@ export function computeOwnPortEntries(
   managerPort: number | undefined,
   listeners: readonly OwnListener[],
 ): KernelEntries {
-  const own = managerPort === undefined ? listeners.filter(listensOnWorkers) : [{ address: '', port: managerPort }, ...listeners];
+  const own =
+    managerPort === undefined ? listeners.filter(listensOnWorkers) : [{ address: '', port: managerPort }, ...listeners];
   const keys = own.map(({ address, port }) => getListenerEntryKey(address, 'tcp', port));
   return new Map(keys.map((key) => [key, '']));
 }

@@ -124,7 +124,9 @@ export class NetworkRecordStore {
       if (key.includes('/')) addRecord(changes, this.stages, key as NetworkRecordId, value);
     // Before 0.26.0, services had all their ports.
     const settled = await this.#db.get(SETTLED_PORTS_KEY);
-    this.#settledPorts = new Set(settled ? Buffer.from(settled).toString().match(/\S+/g) : changes.update_ports.map(({ key }) => key));
+    this.#settledPorts = new Set(
+      settled ? Buffer.from(settled).toString().match(/\S+/g) : changes.update_ports.map(({ key }) => key),
+    );
     return changes;
   }
   async #writeAll(): Promise<void> {
@@ -135,7 +137,11 @@ export class NetworkRecordStore {
       try {
         // A newly created database does not contain its node's id yet.
         const owner = { type: 'put' as const, key: NODE_KEY, value: Buffer.from(this.#nodeId) };
-        const ports = { type: 'put' as const, key: SETTLED_PORTS_KEY, value: Buffer.from([...this.#settledPorts].join(' ')) };
+        const ports = {
+          type: 'put' as const,
+          key: SETTLED_PORTS_KEY,
+          value: Buffer.from([...this.#settledPorts].join(' ')),
+        };
         await this.#writer.write([owner, ports, ...recordIds.map((recordId) => this.#toOperation(recordId))]);
         if (recordIds.some((recordId) => getRecordKind(recordId) === 'pair'))
           await this.#db.put(owner.key, owner.value, { sync: true });

@@ -21,7 +21,9 @@ async function startSwarm(t: TestContext) {
 
 const createFile = (ports: Record<string, number>, image = 'db:1'): string =>
   JSON.stringify({
-    services: Object.fromEntries(Object.entries(ports).map(([name, port]) => [name, { image, ports: [`${port}:${port}`] }])),
+    services: Object.fromEntries(
+      Object.entries(ports).map(([name, port]) => [name, { image, ports: [`${port}:${port}`] }]),
+    ),
   });
 
 test('a script answers the questions that the JSON lists, and later deploys do not repeat them', async (t) => {
@@ -29,7 +31,10 @@ test('a script answers the questions that the JSON lists, and later deploys do n
   const ports = { db: 5432, cache: 6379, web: 7000 };
   const refused = await deploy(createFile(ports), '--yes --format json --accept open-database=shop_db');
   const { error, questions } = JSON.parse(refused.out) as { error: { code: string }; questions: Question[] };
-  assert.deepEqual([refused.code, error.code, questions.map(({ objects }) => objects)], [1, 'OPEN_DATABASE', [['shop_cache']]]);
+  assert.deepEqual(
+    [refused.code, error.code, questions.map(({ objects }) => objects)],
+    [1, 'OPEN_DATABASE', [['shop_cache']]],
+  );
   assert.equal(world.store.view.services.size, 0);
   const flags = `--accept open-database=shop_db --accept ${questions[0]?.consents[0]}`;
   assert.equal((await deploy(createFile(ports), flags)).code, 0);

@@ -154,9 +154,11 @@ const SHORT_TIMEOUT_SECONDS = { syn_sent: 1, time_wait: 1, close: 1 };
 
 const formatHex = (number: number): string => `0x${(number >>> 0).toString(16).padStart(8, '0')}`;
 const buildOwnPortRules = (verdict: string): string[] =>
-  ['meta l4proto . th dport @own_ports', 'ip daddr . meta l4proto . th dport @own_ports_at', 'ip6 daddr . meta l4proto . th dport @own_ports_at6'].map(
-    (match) => `${match} ${verdict}`,
-  );
+  [
+    'meta l4proto . th dport @own_ports',
+    'ip daddr . meta l4proto . th dport @own_ports_at',
+    'ip6 daddr . meta l4proto . th dport @own_ports_at6',
+  ].map((match) => `${match} ${verdict}`);
 
 const TRANSPORT_PROTOCOLS_MATCH = 'meta l4proto { tcp, udp, sctp }';
 

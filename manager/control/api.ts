@@ -159,7 +159,7 @@ function createMethod(options: ClusterApiOptions, { name, method }: ControlCallI
 
 /** The rules call the API as this manager, so that a caller with a restricted role gets the same questions. */
 const createQuestionFinder =
-  (options: ClusterApiOptions, { signal, caller }: ClusterCall): QuestionFinder =>
+  (options: ClusterApiOptions, { signal, caller }: ClusterCall, isPreview = false): QuestionFinder =>
   async (proposal) => {
     const { view } = options.store;
     const call: ClusterCall = { caller: { kind: 'local' }, signal };
@@ -171,7 +171,8 @@ const createQuestionFinder =
     // These are no questions, since no consent would make them harmless.
     const specs = proposal.isRollback ? [] : proposal.services.map(({ spec }) => spec);
     for (const spec of specs) checkServerReplicas(view, spec);
-    await checkHostPorts(view, specs, (ports) => cluster.findListeners({ ports }, call));
+    // Users plan while the program that has the port still serves.
+    if (!isPreview) await checkHostPorts(view, specs, (ports) => cluster.findListeners({ ports }, call));
     return collectQuestions(proposal, {
       view,
       now: options.clock.now(),
@@ -327,7 +328,9 @@ function createHandlers(options: ClusterApiOptions): Handlers {
         );
       };
       // Both wait for silent nodes, so they run together. The error of an invalid specification comes first.
-      const asking = Promise.try(() => createQuestionFinder(options, call)(toPreviewProposal(store.view, request)));
+      const asking = Promise.try(() =>
+        createQuestionFinder(options, call, true)(toPreviewProposal(store.view, request)),
+      );
       const [preview] = await Promise.all([predict(), Promise.allSettled([asking])]);
       const asked = await asking;
       return { ...preview, questions: [...preview.questions, ...asked], ...warnAboutPause(store.view, call, request) };

@@ -64,7 +64,7 @@ test('route warnings: programs at the ports of the proxies, on the nodes that wo
   const nodes = ['true', 'false'].map((wanted) =>
     makeNode({ spec: { name: wanted, labels: { 'swarm-ts.proxy': wanted } } }),
   );
-  const listeners = ['true', 'false'].map((hostname) => ({ hostname, port: 'tcp/80', program: 'nginx' }));
+  const listeners = ['true', 'false'].map((hostname) => ({ hostname, port: 'tcp/80', address: '', program: 'nginx' }));
   const warnings = (list: RouteList) => {
     const cluster = { listRoutes: answer(list), listNodes: answer({ nodes }), findListeners: answer({ listeners }) };
     return listProxyPortWarnings(change('', 'a:80'), { cluster, call });

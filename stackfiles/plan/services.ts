@@ -76,7 +76,9 @@ export function planServices(input: ServicePlanInput): ServiceOperation[] {
     prune && !input.unpruned?.includes(getPreDeployTarget(spec) ?? spec.name);
   // A pre-deploy job is removed when its owner no longer has the `x-pre-deploy` key, even without `prune`, since the
   // key is just a setting of the owner.
-  const servicesToRemove = stackServices.filter(({ spec }) => !planned.has(spec.name) && (isPruned(spec) || findOwner(spec)));
+  const servicesToRemove = stackServices.filter(
+    ({ spec }) => !planned.has(spec.name) && (isPruned(spec) || findOwner(spec)),
+  );
   const changes = sortForDeploy(pairs).map(({ current, spec }) => {
     const change = { why: explainJobChange(spec, failedJobs), ...planServiceChange(current, spec, networks.stored) };
     return failedJobs.has(spec.name) ? describeAsRetry(change) : change;

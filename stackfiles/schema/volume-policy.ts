@@ -138,7 +138,10 @@ const backupKeys = record({
   ),
   method: field(method, 'How the data is read. It must be given.'),
   service: field(text, 'Whose task runs the commands. Needed if several services mount the volume.'),
-  dump: field(shellCommand, 'For the method `dump`: prints the data. Text runs in `sh -c`, and fails if any command of a pipe does. A list needs no shell.'),
+  dump: field(
+    shellCommand,
+    'For the method `dump`: prints the data. Text runs in `sh -c`, and fails if any command of a pipe does. A list needs no shell.',
+  ),
   load: field(
     shellCommand,
     'For the method `dump`: reads what `dump` has printed, in a container with an empty volume. Keep it after a change of the method, to restore earlier dumps.',

@@ -14,6 +14,7 @@ test('a deploy fails for a port of a host’s program, unless the swarm publishe
   const { world, deploy } = await liveSwarm(t, ({ store, clock, random }) =>
     apiWith({ store, clock, random, networkDiagnostics: { findListeners, verifyNetworks: unused, testPaths: unused } }),
   );
+  assert.equal((await deploy(createFile('web', '8080:80'), '--dry-run')).code, 0);
   const refused = await deploy(createFile('web', '8080:80'), '--accept port-takeover');
   assert.match(refused.err, /^Error: shop_web: port 8080\/tcp is in use by nginx on h1\. A program of a host keeps/m);
   assert.deepEqual([refused.code, world.store.view.services.size], [1, 0]);

@@ -334,7 +334,14 @@ const agentMessageRule = fields<AgentMessage>({
         notes: anything,
         paths: list(networkPathRule, limits.network_paths_probed_max),
         err: anything,
-        listeners: list(fields<PortListener>({ port: shortName, address: textUpTo(NAME_BYTES_MAX), program: textUpTo(NAME_BYTES_MAX) }), Infinity),
+        listeners: list(
+          fields<PortListener>({
+            port: shortName,
+            address: textUpTo(NAME_BYTES_MAX),
+            program: textUpTo(NAME_BYTES_MAX),
+          }),
+          Infinity,
+        ),
       }),
     ),
   ),

@@ -47,8 +47,7 @@ export const buildDumpLoader: LoaderBuilder = (context, volume, request) => {
   const loader = buildLoaderFromService(context, service, sourceVolume, request.node_id);
   if (!loader) throw createError(`but its service ${policy.service} no longer mounts it`);
   const load = withPipefail(policy.load);
-  if (policy.load_offline)
-    return { ...loader, task: toIdleTask(loader.task), ready: ['sh', '-c', ':'], load };
+  if (policy.load_offline) return { ...loader, task: toIdleTask(loader.task), ready: ['sh', '-c', ':'], load };
   return { ...loader, ready: policy.ready, load };
 };
 

@@ -35,4 +35,8 @@ export async function checkHostPorts(
 const listHostAddresses = (view: StoreView, name: string): string[] =>
   [...view.nodes.values()]
     .filter((node) => getNodeName(node) === name)
-    .flatMap((node) => [node.status.addr, ...listPublicAddresses(node), ...(node.description?.encryption?.addresses ?? [])]);
+    .flatMap((node) => [
+      node.status.addr,
+      ...listPublicAddresses(node),
+      ...(node.description?.encryption?.addresses ?? []),
+    ]);
