@@ -44,6 +44,8 @@ export class FollowWorld implements FollowRunner {
   readonly builds: string[] = [];
   /** The ids of the nodes that have prepared for a build. */
   readonly buildNodes: string[] = [];
+  /** The consents that the last deploy has got. */
+  consents: readonly string[] = [];
   head = 'v1';
   polls = 0;
   isReachable = true;
@@ -138,6 +140,7 @@ export class FollowWorld implements FollowRunner {
     if (tag === 'huge-repository') return Promise.reject(swarmError('GIT_COMMIT_REFUSED', { why: 'it is too large' }));
     const commit = toCommit(tag);
     const deploy: CommitCheckout['deploy'] = async ({ holder, consents, pullsImages, onBuild }, signal) => {
+      this.consents = consents;
       onBuild();
       await this.#build(
         `${stack} ${tag}${pullsImages ? ' --pull' : ''}`,
@@ -150,6 +153,7 @@ export class FollowWorld implements FollowRunner {
         return {
           error: swarmError('EMPTY_DATA', { changes: 'web starts empty' }),
           missing_consents: ['EMPTY_DATA=shop_web'],
+          plan: 'environment.MODE: one -> two',
           log: '',
         };
       const spec = createWebSpec(tag.replace(/#.*/, ''), stack);

@@ -25,5 +25,8 @@ export interface CommitDeployResult {
   error?: { code: string; message: string; retryable: boolean };
   /** Set if the error asks questions: the consents that answer them. */
   missing_consents?: string[];
+  /** Set with `missing_consents`, as in `FollowAttempt`. */
+  plan?: string;
+  downtimes?: string[];
   warnings?: string[];
 }

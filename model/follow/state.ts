@@ -14,6 +14,10 @@ export const isAttemptInProgress = (attempt: FollowAttempt | null): boolean =>
 
 export const isCheckRequested = (follow: StackFollow): boolean => follow.checks_done < follow.checks_requested;
 
+/** Whether a resume deploys the head again, in place of what users have changed by hand. */
+export const resumeUndoesChanges = ({ pause, tried_commit, attempt }: StackFollow): boolean =>
+  pause !== null && tried_commit === '' && attempt !== null;
+
 export function getFollowState(follow: StackFollow): FollowState {
   const { pause, attempt, waiting } = follow;
   if (pause) return 'paused';

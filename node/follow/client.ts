@@ -105,8 +105,14 @@ function formatDockerConfig(logins: DeployClientOptions['registryLogins']): stri
 
 function toOutcome({ code, exceeded, stdout, stderr: log }: LimitedProgramResult): CommitDeployOutcome {
   if (code !== undefined && stdout.endsWith('}\n')) {
-    const { error, missing_consents, warnings = [] } = JSON.parse(stdout) as CommitDeployResult;
-    return { ...(error && { error }), ...(missing_consents && { missing_consents }), warnings, log };
+    const {
+      error,
+      missing_consents,
+      plan = '',
+      downtimes = [],
+      warnings = [],
+    } = JSON.parse(stdout) as CommitDeployResult;
+    return { ...(error && { error }), ...(missing_consents && { missing_consents, plan, downtimes }), warnings, log };
   }
   const ending = code === undefined ? 'its process was killed' : `its process has exited with ${code}`;
   const why = exceeded === 'time' ? `it has taken longer than ${formatSpan(limits.follow_deploy_ms)}` : ending;

@@ -329,7 +329,7 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "FollowSpec": () => ({ compose_files: [], env_files: [], profiles: [], shared: [], url: "", branch: "", folder: "", role: "deploy", build_node: "", interval: 0, ca_certificate: "", web_url: "" }),
   "FollowCredentials": () => ({ registry_logins: {}, ssh_key: "", token: "" }),
   "FollowPause": () => ({ stopped_services: [], cause: "request", author: "", at: "" }),
-  "FollowAttempt": () => ({ missing_consents: [], warnings: [], id: "", commit: null, state: "preparing", started_at: "", ended_at: "", revision: 0, error_code: "", message: "", log: "", interruptions: 0, is_rolled_back: false, superseded_builds: 0 }),
+  "FollowAttempt": () => ({ missing_consents: [], warnings: [], downtimes: [], id: "", commit: null, state: "preparing", started_at: "", ended_at: "", revision: 0, error_code: "", message: "", log: "", interruptions: 0, is_rolled_back: false, superseded_builds: 0, plan: "" }),
   "FollowApproval": () => ({ error_codes: [], commit: "" }),
   "FetchFailure": () => ({ since: "", error_code: "", message: "", log: "" }),
   "FollowStackRequest": () => ({ registry_logins: {}, stack: "", spec: null, token: "", host_key_fingerprint: "", dry_run: false }),

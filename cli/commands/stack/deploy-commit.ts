@@ -1,8 +1,11 @@
 /** `swarm stack deploy-commit`: the client that the leader starts for each commit of a followed branch. */
+import { predictPlanImpact } from '../../../client/stack/impact.js';
+import type { PlannedDeploy } from '../../../client/stack/make-plan.js';
 import type { DeployOptions } from '../../../client/stack/submit-revision.js';
 import { SwarmError, swarmError } from '../../../lib/errors.js';
+import { describeDowntimes } from '../../../model/disruption/format.js';
 import type { CommitDeployJob } from '../../../model/follow/job.js';
-import { formatLoggedPlan } from '../../../model/follow/logged-plan.js';
+import { formatLoggedPlan, listPlanLines } from '../../../model/follow/logged-plan.js';
 import { listConsents } from '../../../model/questions/consent.js';
 import { selectShownQuestions } from '../../../model/follow/questions.js';
 import { listAskedQuestions } from '../../../model/questions/question.js';
@@ -11,6 +14,7 @@ import { normalizeRemote } from '../../../model/revision/repository.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import { StackFileError } from '../../../stackfiles/problems.js';
 import type { App } from '../../app.js';
+import { createClusterContext } from '../../cluster-client.js';
 import type { ExitCode } from '../../exit-codes.js';
 import { addResultFormat } from '../../flags/scripting.js';
 import { CommitCheckoutGuard } from '../../follow/confined-checkout.js';
@@ -89,10 +93,18 @@ async function deployCommit(app: App, job: CommitDeployJob): Promise<ExitCode> {
     message: formatReleaseName(commit),
     rollbackOnFailure: true,
   };
-  return executePlan(app, planned, options).catch((error: unknown) => {
-    if (listAskedQuestions(error).length > 0) app.io.err(formatLoggedPlan(planned.plan.operations));
+  return executePlan(app, planned, options).catch(async (error: unknown) => {
+    if (listAskedQuestions(error).length > 0) await reportPlan(app, planned, options);
     throw error;
   });
+}
+
+async function reportPlan(app: App, planned: PlannedDeploy, options: DeployOptions): Promise<void> {
+  const { operations } = planned.plan;
+  const impact = await predictPlanImpact(createClusterContext(app), planned, { ...options, withNotes: false });
+  const downtimes = describeDowntimes(impact.downtimes ?? []);
+  app.io.err(formatLoggedPlan(operations, downtimes));
+  app.result.add({ plan: listPlanLines(operations).join('\n'), downtimes });
 }
 
 /** With the role admin, `${PWD}` could get there, such as in the options of a volume's driver. */

@@ -8,7 +8,6 @@ import test, { type TestContext } from 'node:test';
 import { runHelper } from '../../../host/run-program.js';
 import { toFileError } from '../../../lib/files.js';
 import type { CommitDeployJob } from '../../../model/follow/job.js';
-import { findLoggedPlan } from '../../../model/follow/logged-plan.js';
 import { makeStackFollow } from '../../../proto/follow-objects.js';
 import type { FollowSpec } from '../../../proto/types.js';
 import type { Io } from '../../app.js';
@@ -144,13 +143,17 @@ test('a commit asks about each unset variable, once', async (t) => {
 
 const REGIONAL = web('environment: {A: "${REGION:-dev}", B: "${LEVEL:-info}", C: "${SAME:-1}", D: "${NEVER:-1}"}');
 
-test('the first commit names each variable that would change, and no value', async (t) => {
+test('the first commit names each variable that would change, and logs no value', async (t) => {
   const { deploy, commit, readEnv } = await startShop(t);
   await deploy({ ...REGIONAL, '.env': 'LEVEL=pl4nted' }, 0, '', { REGION: 'pl4nted', SAME: '1' });
   const before = readEnv();
   const committed = { ...REGIONAL, '.env': 'LEVEL=warn' };
-  const question = await commit(committed, 1);
-  assert.match(findLoggedPlan(question), /^update service shop_web\n {2}environment.A: \(hidden\) -> \(hidden\)$/m);
+  const output = await commit(committed, 1);
+  const plan = /"plan": ?"(?:[^"\\]|\\.)*"/;
+  assert.match(plan.exec(output)?.[0] ?? '', /environment.A: pl4nted -> dev/, 'only who may deploy gets the plan');
+  assert.match(output, /"downtimes": ?\[\s*"Downtime: shop_web is down/);
+  const question = output.replace(plan, '');
+  assert.match(question, /^ {2}update service shop_web\n {4}environment.A: \(hidden\) -> \(hidden\)$/m);
   assert.match(question, /REGION came from the shell, and is not set now.*LEVEL came from .* another value/);
   assert.doesNotMatch(question, /pl4nted|SAME|NEVER/);
   await commit(committed, 1, {}, ['CHANGED_VARIABLE=REGION']);

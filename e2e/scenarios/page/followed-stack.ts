@@ -97,43 +97,49 @@ export async function tourFollowedStack(stage: Stage): Promise<void> {
     await viewer.close();
     await serves('one');
     await press('Approve');
-    await tab.sees('update service wiki_web', dialog);
+    await tab.sees(/update service wiki_web[^]*echo one.*echo two/, dialog);
+    await tab.sees('Downtime: wiki_web is down', dialog);
     await dialog.getByLabel('Type wiki to confirm').fill('wiki');
     await confirm(tab, 'Deploy the commit', `${commit} is being deployed`);
     await serves('two');
     await tab.sees('Following', card);
   });
 
-  await stage.step(
-    'an edit says that it pauses the following, and the next commit asks before it undoes the edit',
-    async () => {
-      await page.getByRole('link', { name: 'Edit and deploy' }).click();
-      await tab.sees('A deploy from here pauses the following');
-      await page.getByRole('textbox', { name: 'Text of compose.yaml' }).fill(formatFile('edited', 'other'));
-      await tab.sees('1 service, no problems');
-      await tab.check();
-      await press('Show the plan');
-      await tab.sees(/follows branch main.*pauses/, page.getByRole('dialog'));
-      await page.getByRole('dialog').getByRole('button', { name: 'Deploy' }).click();
-      await serves('edited');
-      await tab.open('/stacks');
-      await tab.sees('Paused', page.getByRole('row').filter({ hasText: 'wiki' }));
-      await tab.check();
-      await tab.open('/stacks/wiki');
-      await tab.sees('Paused after an edit', card);
-      await press('Resume');
-      await tab.sees('undoes what was changed by hand', dialog);
-      await tab.check();
-      await confirm(tab, 'Resume', 'follows branch main again');
-      await tab.sees(/replaces an edit .* in compose\.yaml/, card.getByRole('status'));
-      await serves('edited');
-      await press('Approve');
-      await dialog.getByLabel('Type wiki to confirm').fill('wiki');
-      await confirm(tab, 'Deploy the commit', 'is being deployed');
-      await serves('two');
-      await tab.sees('Following', card);
-    },
-  );
+  await stage.step('an edit says that it pauses the following, and a resume undoes the edit', async () => {
+    await page.getByRole('link', { name: 'Edit and deploy' }).click();
+    await tab.sees('A deploy from here pauses the following');
+    await page.getByRole('textbox', { name: 'Text of compose.yaml' }).fill(formatFile('edited', 'other'));
+    await tab.sees('1 service, no problems');
+    await tab.check();
+    await press('Show the plan');
+    await tab.sees(/follows branch main.*pauses/, page.getByRole('dialog'));
+    await page.getByRole('dialog').getByRole('button', { name: 'Deploy' }).click();
+    await serves('edited');
+    await tab.open('/stacks');
+    await tab.sees('Paused', page.getByRole('row').filter({ hasText: 'wiki' }));
+    await tab.check();
+    await tab.open('/stacks/wiki');
+    await tab.sees('Paused after an edit', card);
+    await press('Resume');
+    await tab.sees('undoes what was changed by hand', dialog);
+    await tab.check();
+    await confirm(tab, 'Resume', 'follows branch main again');
+    await serves('two');
+    await tab.sees('Following', card);
+  });
+
+  await stage.step('a removed stack is listed as removed, although its following is only paused', async () => {
+    await cluster.swarm('stack', 'rm', 'wiki');
+    await tab.open('/stacks');
+    const row = page.getByRole('table', { name: 'Removed stacks' }).getByRole('row').filter({ hasText: 'wiki' });
+    await row.getByRole('button', { name: 'Roll back' }).click();
+    await confirm(tab, 'Roll back', 'wiki is being rolled back');
+    await serves('two');
+    await tab.open('/stacks/wiki');
+    await press('Resume');
+    await confirm(tab, 'Resume', 'follows branch main again');
+    await tab.sees('Following', card);
+  });
 
   await stage.step('the following is paused and stopped, and the stack keeps serving', async () => {
     await press('Pause');

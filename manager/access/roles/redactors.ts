@@ -118,7 +118,11 @@ export const RESPONSE_REDACTORS: {
   findProjectVolumes: unchanged,
 
   controlStackFollow: unchanged,
-  listStackFollows: unchanged,
+  listStackFollows: ({ follows }, authorizer) => ({
+    follows: follows.map((item) =>
+      authorizer.has(item.id) ? item : { ...item, attempt: item.attempt && { ...item.attempt, plan: '' } },
+    ),
+  }),
   readFollowLog: unchanged,
   unfollowStack: unchanged,
 

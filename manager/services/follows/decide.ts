@@ -245,7 +245,7 @@ export function withAttempt(stored: StackFollow, id: string, commit: GitCommit, 
   return {
     ...withPollDone(follow),
     tried_commit: commit.id,
-    approval: approval?.commit === commit.id ? approval : null,
+    approval: approval && [commit.id, ''].includes(approval.commit) ? { ...approval, commit: commit.id } : null,
     attempt: makeFollowAttempt({
       id,
       commit,
@@ -266,7 +266,7 @@ export function withOutcome(
   if (follow.attempt?.id !== id) return follow;
   const attempt = { ...follow.attempt, log: toLog(outcome.log), warnings: toWarnings(outcome.warnings ?? []) };
   if (attempt.state !== 'preparing') return { ...follow, attempt };
-  const { error, missing_consents } = outcome;
+  const { error, missing_consents, plan = '', downtimes = [] } = outcome;
   const end = (state: FollowAttempt['state']): FollowAttempt => ({
     ...attempt,
     state,
@@ -274,7 +274,10 @@ export function withOutcome(
     error_code: error?.code ?? '',
     message: toMessage(error?.message ?? ''),
   });
-  if (missing_consents) return { ...follow, attempt: { ...end('awaits_consent'), missing_consents } };
+  if (missing_consents) {
+    const question = { missing_consents, plan: toLog(plan), downtimes: toWarnings(downtimes) };
+    return { ...follow, attempt: { ...end('awaits_consent'), ...question } };
+  }
   if (error && isPassingFailure(view, follow, attempt, error))
     return { ...follow, tried_commit: '', attempt: end('cancelled') };
   const ended = error ? end('failed') : { ...end('unchanged'), revision: findLiveRevision(view, follow.id, attempt) };

@@ -107,6 +107,30 @@ test('a resume deploys the same commit again only after a change by hand', async
   assert.deepEqual(follows.world.serving, ['web:v2']);
 });
 
+test('a resume that undoes a change by hand is the consent for that, and for one commit', async () => {
+  const follows = await FollowWorld.startDeployed();
+  await follows.control('pause');
+  await follows.control('resume');
+  await follows.push('v2', 'deployed');
+  assert.deepEqual(follows.consents, []);
+  await update(follows, () => ({ spec: createWebSpec('edited') }));
+  await follows.control('resume');
+  await follows.push('v3', 'deployed');
+  assert.deepEqual(follows.consents, ['REPLACED_EDIT=shop']);
+  await follows.push('v4', 'deployed');
+  assert.deepEqual(follows.consents, []);
+});
+
+test('only who may deploy the stack gets the plan of a commit that waits for consent', async () => {
+  const follows = await FollowWorld.startDeployed();
+  await follows.push('loses-data', 'awaits_consent');
+  const getsPlan = async (call: ClusterCall): Promise<boolean> =>
+    JSON.stringify(await follows.api.listStackFollows({ stack: '' }, call)).includes('MODE: one -> two');
+  const holder = { id: '', name: 'bo', role: 'deploy', stacks: ['blog'], shared: [] } as const;
+  const calls: ClusterCall[] = [callAs('deploy'), { ...ANA, caller: { kind: 'user', holder } }, callAs('view')];
+  assert.deepEqual(await Promise.all(calls.map(getsPlan)), [true, false, false]);
+});
+
 test('the client of a cancelled attempt can write nothing', async () => {
   const follows = await FollowWorld.startDeployed();
   await follows.push('v2', 'preparing');

@@ -41,7 +41,15 @@ export function withAttemptCancelled(follow: StackFollow, now: Millis): StackFol
 export function withEarlierCommit(follow: StackFollow, attempt: FollowAttempt): StackFollow {
   const state = attempt.state === 'deploying' ? 'cancelled' : attempt.state;
   const others = follow.earlier.filter(({ commit }) => commit.id !== attempt.commit.id);
-  const entry: FollowAttempt = { ...attempt, state, log: '', message: '', missing_consents: [] };
+  const entry: FollowAttempt = {
+    ...attempt,
+    state,
+    log: '',
+    message: '',
+    missing_consents: [],
+    plan: '',
+    downtimes: [],
+  };
   return { ...follow, earlier: [entry, ...others].slice(0, limits.follow_earlier_commits_max) };
 }
 

@@ -13,8 +13,9 @@ import {
   type GitRemote,
 } from '../../../model/follow/remote.js';
 import { normalizeFollowSpec } from '../../../model/follow/spec.js';
-import { isAttemptInProgress } from '../../../model/follow/state.js';
+import { isAttemptInProgress, resumeUndoesChanges } from '../../../model/follow/state.js';
 import { findWebAddress } from '../../../model/follow/web-address.js';
+import { createObjectConsent } from '../../../model/questions/consent.js';
 import { validateStackName } from '../../../model/stack/name.js';
 import { makeStackFollow } from '../../../proto/follow-objects.js';
 import type { ControlStackFollowRequest } from '../../../proto/gen/swarm/v1/ControlStackFollowRequest.js';
@@ -175,7 +176,7 @@ function applyAction(
     case 'pause':
       return withPause(follow, { cause: 'request', author }, now);
     case 'resume':
-      return withCheckRequest({ ...follow, pause: null, epoch: getRecoveryEpoch(view) });
+      return withCheckRequest({ ...withConsentOfResume(follow), pause: null, epoch: getRecoveryEpoch(view) });
     case 'check':
       return isAttemptCurrent(view, follow)
         ? withCheckRequest(follow)
@@ -187,6 +188,12 @@ function applyAction(
     default:
       return assertNever(action);
   }
+}
+
+/** Who resumes after a change by hand has asked to undo it, so the head does not ask about an edit again. */
+function withConsentOfResume(follow: StackFollow): StackFollow {
+  if (follow.approval || !resumeUndoesChanges(follow)) return follow;
+  return { ...follow, approval: { commit: '', error_codes: [createObjectConsent('REPLACED_EDIT', follow.id)] } };
 }
 
 /** Whether an attempt is under way, and has the values of the variables that are stored now. */

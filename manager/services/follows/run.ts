@@ -96,13 +96,14 @@ export class FollowRun {
   }
 
   /** Every role reads the outcome. The files of a commit may have a sealed value, and a build may print one. */
-  #redact({ log, error, warnings = [], ...outcome }: CommitDeployOutcome): CommitDeployOutcome {
+  #redact({ log, error, warnings = [], plan = '', ...outcome }: CommitDeployOutcome): CommitDeployOutcome {
     const redactor = createStackLogRedactor(this.#options.store.view, this.#follow.id);
     // A colour code within a value would hide it from the redactor.
     const redact = (text: string): string => redactor(stripControlCharacters(text));
     return {
       ...outcome,
       log: redact(log),
+      plan: redact(plan),
       warnings: warnings.map((warning) => redact(warning)),
       ...(error && { error: { code: error.code, retryable: error.retryable, message: redact(error.message) } }),
     };

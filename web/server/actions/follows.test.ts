@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { must } from '../../../lib/assert.js';
 import { DeployWorld, shop } from '../../../manager/testing/deploys.js';
-import { formatLoggedPlan } from '../../../model/follow/logged-plan.js';
 import { makeStackFollow } from '../../../proto/follow-objects.js';
 import type { ActionByKind, WebUiAction } from '../../protocol/actions.js';
 import { canRunAction } from '../../protocol/roles.js';
@@ -50,22 +49,13 @@ test('follow: the form stores a token that no answer has, and a change keeps it 
 
   const approval = { kind: 'control-follow', stack: 'shop', action: 'approve', commit: 'a'.repeat(40) } as const;
   await assert.rejects(run(approval), { code: 'FOLLOW_NO_QUESTION' });
-  const differences = [
-    { key: 'image', old: 'web:1', new: 'web:2' },
-    { key: 'environment.MODE', old: 'pl4nted', new: 'pl4nted too' },
-  ];
-  const plan = formatLoggedPlan([{ action: 'update', kind: 'service', name: 'shop_web', differences }]);
-  const attempt = {
-    state: 'awaits_consent',
-    commit: { id: approval.commit },
-    log: `built\n${plan}Error: a question`,
-  } as const;
+  const question = { plan: 'environment.MODE: one -> two', downtimes: ['shop_web is down'] };
+  const attempt = { state: 'awaits_consent' as const, commit: { id: approval.commit }, ...question };
   await world.store.update(() => [
     { action: 'update', kind: 'stack_follow', object: makeStackFollow({ ...getStored(), attempt }) },
   ]);
-  const { output = '' } = await tab.ask('action.plan', { ...approval, commit: 'aaaaaaa' });
-  assert.match(output, /^update service shop_web\n.*web:1.*web:2\n.*MODE.*$/);
-  assert.doesNotMatch(plan, /pl4nted/);
+  const { output, downtimes } = await tab.ask('action.plan', { ...approval, commit: 'aaaaaaa' });
+  assert.deepEqual({ plan: output, downtimes }, question);
   assert.deepEqual((await run({ kind: 'unfollow-stack', stack: 'shop' })).losses, ['this deletes the token']);
   assert.equal(world.store.view.stackFollows.size, 0);
 });

@@ -4,9 +4,8 @@ import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { formatShortList } from '../../../lib/short-list.js';
 import { formatDuration } from '../../../lib/units.js';
-import { findLoggedPlan } from '../../../model/follow/logged-plan.js';
 import { computeKeyFingerprint } from '../../../model/follow/remote.js';
-import { describeFollowSource } from '../../../model/follow/state.js';
+import { describeFollowSource, resumeUndoesChanges } from '../../../model/follow/state.js';
 import { formatCommit, formatCommitId } from '../../../model/revision/commit.js';
 import { makeStackFollow } from '../../../proto/follow-objects.js';
 import type { FollowSpecInput } from '../../../proto/gen/swarm/v1/FollowSpec.js';
@@ -193,7 +192,7 @@ function formatFollowCommand({ id, spec, host_key }: StackFollow, { token }: Fol
 function describeControl(
   { action, commit }: Pick<ActionByKind<'control-follow'>, 'action' | 'commit'>,
   follow: StackFollow,
-): Partial<Pick<ActionPlan, 'losses' | 'notes' | 'nameToConfirm' | 'output'>> & { result: string } {
+): Partial<Pick<ActionPlan, 'losses' | 'downtimes' | 'notes' | 'nameToConfirm' | 'output'>> & { result: string } {
   const { id: stack, attempt, spec } = follow;
   switch (action) {
     case 'check':
@@ -208,7 +207,7 @@ function describeControl(
     case 'resume': {
       const undone = [`this undoes what was changed by hand in stack ${stack}`];
       return {
-        losses: follow.tried_commit === '' && attempt ? undone : [],
+        losses: resumeUndoesChanges(follow) ? undone : [],
         notes: [`stack ${stack} gets the newest commit of branch ${spec.branch}`],
         result: `stack ${stack} follows branch ${spec.branch} again`,
       };
@@ -219,7 +218,8 @@ function describeControl(
       return {
         losses: [attempt.message],
         nameToConfirm: stack,
-        output: findLoggedPlan(attempt.log),
+        downtimes: attempt.downtimes,
+        output: attempt.plan,
         notes: [`your consent holds only for commit ${formatCommit(attempt.commit)}`],
         result: `commit ${formatCommitId(attempt.commit)} is being deployed`,
       };

@@ -48,6 +48,8 @@ export interface FollowAttemptInput {
   'warnings'?: (string)[];
   'is_rolled_back'?: (boolean);
   'superseded_builds'?: (number);
+  'plan'?: (string);
+  'downtimes'?: (string)[];
 }
 
 export interface FollowAttempt {
@@ -65,4 +67,6 @@ export interface FollowAttempt {
   'warnings': (string)[];
   'is_rolled_back': (boolean);
   'superseded_builds': (number);
+  'plan': (string);
+  'downtimes': (string)[];
 }
