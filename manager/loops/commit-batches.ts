@@ -1,6 +1,5 @@
 import { hasCode } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
-import { fitTransaction } from '../store/transaction.js';
 import type { Store, StoreChange, StoreView } from '../store/types.js';
 
 /**
@@ -21,14 +20,19 @@ export async function commitBatches<T>(
 
 /**
  * Commits as many of the changes as fit into one transaction, for a loop that finds the remaining changes when it runs
- * again. Their size is measured only if the store rejects them as too large, since measuring costs more than encoding.
+ * again. A batch that is too large for one raft entry is halved.
  */
-export async function commitFirstBatch(store: Store, decide: (view: StoreView) => StoreChange[]): Promise<void> {
+export async function commitFirstBatch(
+  store: Store,
+  decide: (view: StoreView) => StoreChange[],
+  maxChanges: number = limits.transaction_changes_max,
+): Promise<void> {
+  let batch: StoreChange[] = [];
   try {
-    await store.update((view) => decide(view).slice(0, limits.transaction_changes_max));
+    await store.update((view) => (batch = decide(view).slice(0, maxChanges)));
   } catch (error) {
-    if (!hasCode(error, 'RAFT_ENTRY_TOO_LARGE')) throw error;
-    await store.update((view) => fitTransaction(decide(view)));
+    if (!hasCode(error, 'RAFT_ENTRY_TOO_LARGE') || batch.length <= 1) throw error;
+    await commitFirstBatch(store, decide, batch.length >> 1);
   }
 }
 

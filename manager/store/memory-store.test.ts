@@ -4,11 +4,11 @@ import { SimClock } from '../../lib/clock.js';
 import { hasCode } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { assertEvery } from '../../lib/testing/every.js';
-import { makeCluster, makeNode, makeService, makeTask } from '../../proto/objects.js';
+import { makeCluster, makeDataset, makeNode, makeService, makeTask } from '../../proto/objects.js';
 import type { Service, Task } from '../../proto/types.js';
 import { MemoryStore } from './memory-store.js';
 import { bytesOf, localStore } from '../testing/store.js';
-import { encodeTransaction, fitTransaction } from './transaction.js';
+import { decodeTransaction, encodeTransaction, fitTransaction } from './transaction.js';
 import type { Commit, StoreChange } from './types.js';
 
 const service = (id: string, name = id): Service => makeService({ id, spec: { name } });
@@ -195,6 +195,16 @@ test('a transaction that is too large is refused before it is proposed, and fitT
   assert.equal(fitTransaction(large).length, 2);
   await store.update(() => fitTransaction(large));
   assert.equal(store.view.services.size, 2);
+});
+
+test('a transaction is refused if the writes that it implies do not fit, unless it only has reports of nodes', () => {
+  const big = 'x'.repeat(limits.raft_entry_bytes_max * 0.6);
+  const implied: StoreChange[] = [{ action: 'create', kind: 'dataset', object: makeDataset({ id: big }) }];
+  const encode = (change: StoreChange) => encodeTransaction([change], '', undefined, {}, implied);
+  assert.equal(decodeTransaction(encode(create(service('s1')))).changes.length, 2);
+  assert.throws(() => encode(create(service('s1', big))), { code: 'RAFT_ENTRY_TOO_LARGE' });
+  const report = encode({ action: 'create', kind: 'node', object: makeNode({ id: big }) });
+  assert.equal(decodeTransaction(report).changes.length, 1);
 });
 
 test('stored values are frozen', async () => {

@@ -18,6 +18,8 @@ const transactionCodec = getCodec<TransactionInput, Transaction>('Transaction');
 const changeCodec = getCodec<ChangeInput, Change>('Change');
 /** The room that a transaction needs for its `origin`: the time, and the user or control loop that has written it. */
 const ORIGIN_BYTES = 1024;
+/** The room that `fitTransaction` leaves for the writes that its changes imply: some hundred small datasets. */
+const IMPLIED_BYTES = limits.raft_entry_bytes_max / 20;
 
 /**
  * A change as read from the log. Its object is complete, as the types in proto/types.ts require, because all objects
@@ -37,7 +39,8 @@ export type LoggedChange = StoreChange & {
  * changes were decided; what it already contains is left out of the bytes. `timelineInfo`: the author and notes for the
  * cluster's event history. Throws LIMIT_REACHED or RAFT_ENTRY_TOO_LARGE if the changes do not fit. They are never split
  * automatically: a caller that can split them uses `fitTransaction`.
- * `implied` follow from the changes. They are left out if they do not fit, so a loop must be able to make up for them.
+ * `implied` follow from the changes, and must fit too: no task may start of which the datasets know nothing. Only the
+ * reports of nodes go without them, since a node cannot make its report smaller. `DatasetRecorder` follows each report.
  */
 export function encodeTransaction(
   changes: readonly StoreChange[],
@@ -50,7 +53,10 @@ export function encodeTransaction(
   if (implied.length === 0) return bytes;
   // Concatenated messages decode as one message, with their repeated fields joined.
   const appended = transactionCodec.encode({ changes: implied.map((change) => toWire(change, now)) });
-  return bytes.length + appended.length > limits.raft_entry_bytes_max ? bytes : Buffer.concat([bytes, appended]);
+  const total = bytes.length + appended.length;
+  if (total <= limits.raft_entry_bytes_max) return Buffer.concat([bytes, appended]);
+  if (changes.every(({ kind }) => kind === 'node')) return bytes;
+  throw swarmError('RAFT_ENTRY_TOO_LARGE', { bytes: total, limit: limits.raft_entry_bytes_max });
 }
 
 /**
@@ -105,7 +111,7 @@ export function fitTransaction(changes: readonly StoreChange[]): readonly StoreC
   const longestTime = '2000-01-01T00:00:00.000Z';
   const overhead = 8; // tag and length of a change inside its transaction
   const writtenServiceIds = collectServiceIds(changes.slice(0, limits.transaction_changes_max));
-  let bytes = ORIGIN_BYTES;
+  let bytes = ORIGIN_BYTES + IMPLIED_BYTES;
   let count = 0;
   for (const change of changes.slice(0, limits.transaction_changes_max)) {
     bytes +=

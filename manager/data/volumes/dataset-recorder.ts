@@ -1,10 +1,12 @@
 /**
- * The leader's loop that completes the datasets. Each transaction carries its own, as far as they fit into it.
+ * The leader's loop that completes the datasets. Each transaction carries its own, but those of a node's report may not
+ * fit into it.
  *
  * - Watches: the nodes' write records, and the removal of revisions.
  * - Writes: datasets.
  */
 import { groupWriteRecords } from '../../../model/dataset/reports.js';
+import { isSameMessage } from '../../../proto/objects.js';
 import { KeyedLoop } from '../../loops/keyed-loop.js';
 import { listDataServices, observeServices } from '../../rules/datasets/view.js';
 import { observeImages } from '../../rules/tasks/image-history.js';
@@ -25,9 +27,10 @@ export class DatasetRecorder extends KeyedLoop {
       for (const { name } of object.services) if (!this.options.store.view.services.byName(name)) this.enqueue(name);
     },
     node: (event) => {
-      const countRecords = (node?: typeof event.object): number => node?.description?.write_records.length ?? 0;
-      if (countRecords(event.object) === countRecords(event.action === 'update' ? event.old : undefined)) return;
-      for (const name of groupWriteRecords(event.object).keys()) this.enqueue(name);
+      const records = groupWriteRecords(event.object);
+      const old = event.action === 'update' ? groupWriteRecords(event.old) : undefined;
+      for (const name of new Set([...records.keys(), ...(old?.keys() ?? [])]))
+        if (!isSameMessage(records.get(name), old?.get(name))) this.enqueue(name);
     },
   };
 
