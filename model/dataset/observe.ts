@@ -1,6 +1,17 @@
 /**
  * Computes the datasets from what happens: the tasks of services, and the write records of nodes. It is the only writer
  * of datasets, and gives the same result however often it runs.
+ *
+ * For example, `db` runs with the volume `a` in epoch 1, and a deploy gives it the volume `b` in epoch 2:
+ *
+ * | event                                     | use | what changes                                                  |
+ * | ----------------------------------------- | --- | ------------------------------------------------------------- |
+ * | the first task is assigned, and may start | a   | it is created: `is_bound`, `bound_epoch` 1, `opened_epoch` 1  |
+ * | the task runs                             | a   | `ready_epoch` 1                                               |
+ * | its node reports a changed file           | a   | `in_use`, and `start_epoch`, `change_epoch`, `served_epoch` 1 |
+ * | the deploy is stored, with a consent      | a   | `given_up_epoch` 2, so no task waits for these writes         |
+ * | the task has ended, and its node says so  | a   | not `is_bound` or `in_use`; `opened_epoch`, `ready_epoch` 0   |
+ * | the next task is assigned, and may start  | b   | it is created: `is_bound`, `bound_epoch` 2, `opened_epoch` 2  |
  */
 import { parseTime } from '../../lib/clock.js';
 import { makeDatasetUse, makeDatasetWriter } from '../../proto/blank.js';
@@ -38,6 +49,9 @@ interface ObservedUse extends DataUse {
   tasks: Task[];
 }
 
+/** After a rename, a use belongs to both names. */
+const belongsTo = ({ service, owner }: DatasetUse, name: string): boolean => service === name || owner === name;
+
 export const isUnused = ({ uses, writers }: Dataset): boolean => uses.length + writers.length === 0;
 
 /** Collects the changes of datasets that one transaction needs. `view` has its other changes already. */
@@ -60,32 +74,33 @@ export class DatasetObserver {
 
   /** A migration passes as `imported` the writers that other objects have stored. */
   observeService(name: string, imported: readonly DirectoryWriter[] = []): void {
-    const view = this.#view;
-    const isOwn = ({ service, owner }: DatasetUse): boolean => service === name || owner === name;
     const datasets = this.#listDatasets(name);
+    const storedIds = datasets.map(({ id }) => id);
+    const uses = Map.groupBy(this.#computeUses(name, datasets), formatDatasetId);
+    const knownWriters = [...listWriters(datasets), ...imported].filter(({ service }) => service === name);
+    const writers = Map.groupBy(new WriterObserver(this.#view, name).observe(knownWriters), formatDatasetId);
+    for (const id of new Set([...storedIds, ...uses.keys()])) this.#replaceUses(id, name, uses.get(id) ?? []);
+    for (const id of new Set([...storedIds, ...writers.keys()])) this.#replaceWriters(id, name, writers.get(id) ?? []);
+  }
+
+  /** Begins with the stored uses of the service, and adds what the nodes report, and what its tasks may do. */
+  #computeUses(name: string, datasets: readonly Dataset[]): ObservedUse[] {
+    const view = this.#view;
     const uses = listUses(datasets)
-      .filter(isOwn)
+      .filter((use) => belongsTo(use, name))
       .map((use): ObservedUse => ({ ...use, isNew: false, isReported: false, tasks: [] }));
     const service = view.services.byName(name);
     for (const node of view.nodes.values())
       for (const record of groupWriteRecords(node).get(name) ?? [])
         addReport(this.#ensureUse(uses, record, node), record);
     if (service) this.#addTasks(uses, service);
-    for (const use of uses) if (use.service === name) settleTasks(use);
+    for (const use of uses) if (use.service === name) updateTaskEpochs(use);
     if (service) this.#addUnrecordedVolumes(uses, service);
-    for (const use of uses) this.#bind(use, uses);
-    const byId = Map.groupBy(
-      uses.filter((use) => use.service !== name || this.#isKept(use)),
-      formatDatasetId,
-    );
-    const writers = new WriterObserver(view, name).observe(
-      [...listWriters(datasets), ...imported].filter((each) => each.service === name),
-    );
-    const writersById = Map.groupBy(writers, formatDatasetId);
-    for (const id of new Set([...datasets.map((dataset) => dataset.id), ...byId.keys()]))
-      this.#replaceUses(id, isOwn, byId.get(id) ?? []);
-    for (const id of new Set([...datasets.map((dataset) => dataset.id), ...writersById.keys()]))
-      this.#replaceWriters(id, name, writersById.get(id) ?? []);
+    for (const use of uses) {
+      const owner = this.#resolveOwner(use, uses);
+      if (owner) this.#bindToOwner(use, owner);
+    }
+    return uses.filter((use) => use.service !== name || this.#mayStillExist(use));
   }
 
   #listDatasets(name: string): Dataset[] {
@@ -93,10 +108,10 @@ export class DatasetObserver {
     return [...stored, ...[...this.#changed.values()].filter((dataset) => listServiceKeys(dataset).includes(name))];
   }
 
-  #replaceUses(id: string, isOwn: (use: DatasetUse) => boolean, own: readonly ObservedUse[]): void {
+  #replaceUses(id: string, name: string, own: readonly ObservedUse[]): void {
     const old = this.#changed.get(id) ?? this.#view.datasets.get(id);
     const formatKey = ({ service, target, node_id }: DatasetUse): string => JSON.stringify([service, target, node_id]);
-    const uses = [...(old?.uses ?? []).filter((use) => !isOwn(use)), ...own.map((use) => makeDatasetUse(use))].sort(
+    const uses = [...(old?.uses ?? []).filter((use) => !belongsTo(use, name)), ...own.map((use) => makeDatasetUse(use))].sort(
       (a, b) => (formatKey(a) < formatKey(b) ? -1 : 1),
     );
     const database = own.find((use) => use.database !== '')?.database ?? old?.database ?? '';
@@ -118,7 +133,7 @@ export class DatasetObserver {
     if (!isSameMessage(writers, base.writers)) this.#changed.set(id, { ...base, writers });
   }
 
-  /** A host gets a new id when it joins again, and keeps its files. */
+  /** Returns the record's use, which it adds if there is none. A host gets a new id when it joins again, and keeps its files. */
   #ensureUse(uses: ObservedUse[], record: WriteRecord, node: Node): ObservedUse {
     const [node_id, node_name, id] = [node.id, getNodeName(node), formatDatasetId(record)];
     const found = uses.find(
@@ -130,7 +145,7 @@ export class DatasetObserver {
     );
     if (found) return Object.assign(found, { node_id, node_name });
     const { service, stack, target, is_project_folder } = record;
-    const owner = this.#findOwner(service);
+    const owner = this.#followRenames(service);
     const use = {
       ...makeDatasetUse({ service, owner, stack, target, node_id, node_name, is_project_folder }),
       ...toLocation(record),
@@ -143,8 +158,8 @@ export class DatasetObserver {
     return use;
   }
 
-  /** The nodes remember renames, also those that restored managers or a new swarm have not seen. */
-  #findOwner(name: string): string {
+  /** Returns the present name of a service. The nodes remember renames, also those that restored managers or a new swarm have not seen. */
+  #followRenames(name: string): string {
     const { services, nodes } = this.#view;
     if (services.byName(name)) return name;
     this.#renames ??= [...nodes.values()]
@@ -180,7 +195,7 @@ export class DatasetObserver {
     for (const version of [spec, previous_spec ?? spec]) {
       const mounts = getServiceMounts(version);
       for (const mount of mounts.writable) {
-        const isRecorded = uses.some((use) => use.volume === mount.volume && this.#isKept(use));
+        const isRecorded = uses.some((use) => use.volume === mount.volume && this.#mayStillExist(use));
         if (mount.path !== '/' || mounts.isReproducible(mount) || isRecorded) continue;
         for (const volume of this.#view.volumes.byName(mount.volume)) {
           const node = this.#view.nodes.get(volume.node_id);
@@ -194,8 +209,11 @@ export class DatasetObserver {
     }
   }
 
-  /** The uses of a removed service stay as they were, until a new one takes them over. */
-  #bind(use: ObservedUse, uses: readonly ObservedUse[]): void {
+  /**
+   * Returns the present service whose data the use is, and records in the use whether that is a guess. Without one, the
+   * use stays as its removed service has left it.
+   */
+  #resolveOwner(use: ObservedUse, uses: readonly ObservedUse[]): Service | undefined {
     const { services } = this.#view;
     const isSuccessor = ({ former_services }: Service): boolean =>
       former_services.some(({ name, epoch }) => name === use.owner && use.bound_epoch <= epoch);
@@ -203,11 +221,15 @@ export class DatasetObserver {
       Object.assign(use, { owner: use.service, is_owner_guessed: false, is_bound: true });
     let owner = services.byName(use.owner) ?? [...services.byStack(use.stack)].find(isSuccessor);
     if (!owner && use.isNew) {
-      use.is_bound = use.owner === use.service && !uses.some((other) => follows(other, use));
+      use.is_bound = use.owner === use.service && !uses.some((other) => hasReplaced(other, use));
       owner = use.is_bound ? this.#findEarlySuccessor(use) : undefined;
       use.is_owner_guessed = owner !== undefined;
     }
-    if (!owner) return;
+    return owner;
+  }
+
+  /** Records whether the owner still mounts the directory, or else until when its writes there are given up. */
+  #bindToOwner(use: ObservedUse, owner: Service): void {
     const mounts = getServiceMounts(owner.spec);
     const mount = mounts.reaches(this.#view, use) ? mounts.findWritable(use) : undefined;
     use.owner = owner.spec.name;
@@ -254,7 +276,7 @@ export class DatasetObserver {
   }
 
   /** A use ends with its volume. That of a folder ends when both its node and the store have forgotten its service. */
-  #isKept(use: ObservedUse): boolean {
+  #mayStillExist(use: ObservedUse): boolean {
     const { nodes, services, volumes } = this.#view;
     if (use.isReported || use.tasks.length > 0) return true;
     if (use.start_epoch === 0 && use.ready_epoch === 0) return false;
@@ -289,7 +311,7 @@ function addReport(use: ObservedUse, record: WriteRecord): void {
  * A task counts as a writer from before its start. Only the node's report after its end can take that back, since a
  * program may write at any time, or save when it is stopped. The tasks of a job are too many, and get no traffic.
  */
-function settleTasks(use: ObservedUse): void {
+function updateTaskEpochs(use: ObservedUse): void {
   const findLastEpoch = (tasks: readonly Task[]): number => Math.max(0, ...tasks.map(getDataEpoch));
   const started = use.tasks.filter(({ desired_state }) => isAtLeast(desired_state, 'running'));
   const ready = use.tasks.filter(({ status, job_iteration }) => status.state === 'running' && job_iteration === null);
@@ -300,7 +322,7 @@ function settleTasks(use: ObservedUse): void {
 }
 
 /** Whether `later` has taken the place of `use`, judged by the records alone. */
-const follows = (later: DataUse, use: DataUse): boolean =>
+const hasReplaced = (later: DataUse, use: DataUse): boolean =>
   later.start_epoch > use.start_epoch ||
   (formatDatasetId(later) === formatDatasetId(use) &&
     later.node_id === use.node_id &&

@@ -1,6 +1,17 @@
 /**
  * Computes which images have opened the data of a service: the stored history, and what the service and its tasks add
  * to it. The store saves the result with each transaction that changes it. Pure.
+ *
+ * For example, an app with a volume is upgraded from `app:1` to `app:2`:
+ *
+ * | event                                        | images       | last_image | starting_image |
+ * | -------------------------------------------- | ------------ | ---------- | -------------- |
+ * | the upgrade is stored, and waits for its set | app:1        | app:1      |                |
+ * | a task of app:2 may start                    | app:1        | app:1      | app:2          |
+ * | its node reports that it has started         | app:1, app:2 | app:2      |                |
+ * | or: its container could not be created       | app:1        | app:1      |                |
+ *
+ * An image that comes before `last_image` in `images` is older than the data (image-verdict.ts).
  */
 import { parseTime } from '../../../lib/clock.js';
 import {
@@ -34,9 +45,9 @@ export function readImageHistory(view: StoreView, spec: ServiceSpec): ImageOrder
   const service = view.services.byName(spec.name);
   if (service) return computeHistory(view, service);
   const stored = findStoredImages(view, spec.name);
-  if (stored) return settleStart(view, stored);
+  if (stored) return resolveStartingImage(view, stored);
   const last_image = getServiceImage(spec);
-  const images = toOrder([...listGivenImages(view, spec, ''), last_image]);
+  const images = toUniqueImages([...listDeployedImages(view, spec, ''), last_image]);
   return { ...describeOwner(spec, ''), images, last_image, starting_image: '' };
 }
 
@@ -46,47 +57,49 @@ const describeOwner = ({ name, labels }: ServiceSpec, service_id: string) => ({
   stack: labels[STACK_LABEL] ?? '',
 });
 
-const toOrder = (images: readonly string[]): string[] =>
+/** Keeps each image once, where it first occurs. */
+const toUniqueImages = (images: readonly string[]): string[] =>
   images
     .reduce<string[]>((order, image) => (findImageIndex(order, image) < 0 ? [...order, image] : order), [])
     .slice(-IMAGES_MAX);
 
 /** Returns the service's own history, or else those of the services that it continues. */
 function listSourceHistories(view: StoreView, { id, spec, former_services }: Service): ImageHistory[] {
-  const own = findStoredImages(view, spec.name);
-  if (own?.service_id === id) return [own];
-  return [own, ...former_services.map(({ name }) => findStoredImages(view, name))].flatMap((history) =>
-    history ? settleStart(view, history) : [],
+  const stored = findStoredImages(view, spec.name);
+  if (stored?.service_id === id) return [stored];
+  return [stored, ...former_services.map(({ name }) => findStoredImages(view, name))].flatMap((history) =>
+    history ? resolveStartingImage(view, history) : [],
   );
 }
 
+/** Adds the service's present image to the history of its data, as far as that image has started. */
 function computeHistory(view: StoreView, service: Service): ImageOrder {
   const { id, spec, app_upgrade, former_app_upgrade } = service;
-  const own = getServiceImage(spec);
+  const present = getServiceImage(spec);
   const sources = listSourceHistories(view, service);
   // A new service may have got the data of any of those images, by a restore.
-  const proven = sources.flatMap(({ service_id, images, last_image, starting_image }) =>
+  const openers = sources.flatMap(({ service_id, images, last_image, starting_image }) =>
     [last_image, ...(service_id === id ? [] : [...images, starting_image])].filter(Boolean),
   );
-  const hasOpened = (image: string): boolean => includesImage(proven, image) || hasImageStarted(view, service, image);
-  const known = sources.length > 0 ? sources.flatMap(({ images }) => images) : importOrder(view, service);
+  const hasOpened = (image: string): boolean => includesImage(openers, image) || hasImageStarted(view, service, image);
+  const known = sources.length > 0 ? sources.flatMap(({ images }) => images) : listEarlierImages(view, service);
   const buildHistory = (images: readonly string[], last_image: string, starting_image = ''): ImageOrder => ({
     ...describeOwner(spec, id),
-    images: toOrder([...images, ...(last_image ? [last_image] : [])]),
+    images: toUniqueImages([...images, ...(last_image ? [last_image] : [])]),
     last_image,
     starting_image,
   });
   // Without the record of an upgrade, the service has the data of its own image, as after a restore.
-  if (!app_upgrade) return buildHistory(known, hasOpened(own) ? own : '');
+  if (!app_upgrade) return buildHistory(known, hasOpened(present) ? present : '');
   const { image, former_image, former_revision } = app_upgrade;
   const order = [...known, ...(former_app_upgrade ? [former_app_upgrade.former_image] : []), former_image];
   // A rollback keeps the record of the upgrade that it undoes.
-  if (!findCurrentAppUpgrade(service)) return buildHistory([...order, image], own);
+  if (!findCurrentAppUpgrade(service)) return buildHistory([...order, image], present);
   const start = judgeUpgradeStart(view, service);
-  if (start === 'started') return buildHistory(order, own);
+  if (start === 'started') return buildHistory(order, present);
   const isInherited = former_revision === 0 && sources.length === 0;
   const hasFormerOpened = isInherited || former_app_upgrade?.has_started || hasOpened(former_image);
-  return buildHistory(order, hasFormerOpened ? former_image : '', start === 'unknown' ? own : '');
+  return buildHistory(order, hasFormerOpened ? former_image : '', start === 'unknown' ? present : '');
 }
 
 const listImageTasks = (view: StoreView, serviceId: string, image: string): Task[] =>
@@ -98,25 +111,29 @@ const hasImageStarted = (view: StoreView, { id }: Service, image: string): boole
     .some(({ outcome, spec }) => outcome === 'well' && isSameImage(getServiceImage(spec), image)) ||
   listImageTasks(view, id, image).some((task) => hasTaskStarted(task, view));
 
-/** The tasks of a removed service are stopped at once. One with a container may have run without a report of that. */
-function settleStart(view: StoreView, history: ImageHistory): ImageHistory {
+/**
+ * Decides whether the `starting_image` of a removed service has run. Its tasks are stopped at once, so one with a
+ * container may have run without a report of that.
+ */
+function resolveStartingImage(view: StoreView, history: ImageHistory): ImageHistory {
   const { service_id, images, starting_image: image } = history;
   const tasks = image === '' ? [] : listImageTasks(view, service_id, image);
   const mayHaveRun = (task: Task): boolean =>
     hasTaskStarted(task, view) || (task.status.state === 'shutdown' && task.status.container_status !== null);
   if (tasks.some(mayHaveRun))
-    return { ...history, images: toOrder([...images, image]), last_image: image, starting_image: '' };
+    return { ...history, images: toUniqueImages([...images, image]), last_image: image, starting_image: '' };
   const hasFailedToStart = tasks.length > 0 && tasks.every(({ status }) => isTerminal(status.state));
   return hasFailedToStart ? { ...history, starting_image: '' } : history;
 }
 
 /** A history begins with the images in the revisions. The present one is left out until it has started. */
-function importOrder(view: StoreView, { id, spec }: Service): string[] {
-  const given = listGivenImages(view, spec, id);
+function listEarlierImages(view: StoreView, { id, spec }: Service): string[] {
+  const given = listDeployedImages(view, spec, id);
   return given.slice(0, given.findLastIndex((image) => image !== getServiceImage(spec)) + 1);
 }
 
-function listGivenImages(view: StoreView, { name, labels }: ServiceSpec, serviceId: string): string[] {
+/** Returns the images in the revisions of the service and of its stack, oldest first. */
+function listDeployedImages(view: StoreView, { name, labels }: ServiceSpec, serviceId: string): string[] {
   const deployed = view.stackRevisions
     .byStack(labels[STACK_LABEL] ?? '')
     .filter((revision) => !isRevisionHeldAtGate(revision))
@@ -169,18 +186,9 @@ function findHistoryToStore(view: StoreView, name: string, before: StoreView): I
   const service = view.services.byName(name);
   const former = before.services.byName(name);
   const stored = findStoredImages(view, name);
-  const readFormer = (each: Service): ImageHistory => {
-    const order = computeHistory(before, each);
-    const image = findUndoneImage(before, each, order.images) ?? '';
-    return {
-      ...order,
-      directories: listAppDirectories(before, each.spec).map((directory) => ({ ...directory, image })),
-      left_directories: listSourceHistories(before, each).flatMap(({ left_directories }) => left_directories),
-    };
-  };
   if (service) {
     const sources = listSourceHistories(view, service);
-    const left_directories = listLeftDirectories(view, service, former ? [readFormer(former)] : sources);
+    const left_directories = listLeftDirectories(view, service, former ? [computeHistoryWithDirectories(before, former)] : sources);
     const isNeeded = service.app_upgrade !== null || sources.length + left_directories.length > 0;
     return isNeeded ? { ...computeHistory(view, service), directories: [], left_directories } : undefined;
   }
@@ -188,10 +196,21 @@ function findHistoryToStore(view: StoreView, name: string, before: StoreView): I
   const mayReturn =
     stack !== undefined &&
     view.stackRevisions.byStack(stack).some(({ services }) => services.some((spec) => spec.name === name));
-  const history = mayReturn && (former ? readFormer(former) : stored);
+  const history = mayReturn && (former ? computeHistoryWithDirectories(before, former) : stored);
   if (!history) return undefined;
   const isNeeded = stored ?? former?.app_upgrade ?? (history.directories.length > 0 || history.last_image === '');
-  return isNeeded ? settleStart(view, history) : undefined;
+  return isNeeded ? resolveStartingImage(view, history) : undefined;
+}
+
+/** A history names the directories only if the service's specification may cease to do that. */
+function computeHistoryWithDirectories(view: StoreView, service: Service): ImageHistory {
+  const order = computeHistory(view, service);
+  const image = findUndoneImage(view, service, order.images) ?? '';
+  return {
+    ...order,
+    directories: listAppDirectories(view, service.spec).map((directory) => ({ ...directory, image })),
+    left_directories: listSourceHistories(view, service).flatMap(({ left_directories }) => left_directories),
+  };
 }
 
 /** Returns the later image from which a user has gone back, as long as the earlier one has not worked with its data. */
@@ -201,35 +220,39 @@ function findUndoneImage(
   images: string[],
 ): string | undefined {
   if (!upgrade?.has_started) return undefined;
-  const own = getServiceImage(spec);
+  const present = getServiceImage(spec);
   const hasWorked = view.serviceRevisions
     .byService(id)
     .some(
       (each) =>
         each.number > upgrade.former_revision &&
         each.outcome === 'well' &&
-        isSameImage(getServiceImage(each.spec), own),
+        isSameImage(getServiceImage(each.spec), present),
     );
   return hasWorked
     ? undefined
-    : [upgrade.image, upgrade.former_image].find((other) => isEarlierImage(images, own, other));
+    : [upgrade.image, upgrade.former_image].find((other) => isEarlierImage(images, present, other));
 }
 
-/** A directory to which the service returns keeps its image until the service's own one has had access to it. */
-function listLeftDirectories(view: StoreView, service: Service, formers: readonly ImageHistory[]): OpenedDirectory[] {
-  const left = formers.flatMap(({ left_directories }) => left_directories);
-  const had = formers.flatMap(({ directories, starting_image, last_image }) =>
+/**
+ * Returns the directories that the service has had before, each with the last image that has opened it. If `app:2` has
+ * left the volume `a` for `b`, then `app:1` on `a` is still too old. A directory to which the service returns keeps its
+ * image until the present one has had access to it.
+ */
+function listLeftDirectories(view: StoreView, service: Service, earlierHistories: readonly ImageHistory[]): OpenedDirectory[] {
+  const left = earlierHistories.flatMap(({ left_directories }) => left_directories);
+  const formerlyMounted = earlierHistories.flatMap(({ directories, starting_image, last_image }) =>
     (starting_image || last_image) === ''
       ? []
       : directories.map((each) => ({ ...each, image: each.image || starting_image || last_image })),
   );
-  if (left.length + had.length === 0) return [];
+  if (left.length + formerlyMounted.length === 0) return [];
   const present = listAppDirectories(view, service.spec);
   const isAmong = (directories: readonly DataDirectory[], wanted: DataDirectory): boolean =>
     directories.some((each) => areOverlapping(each, wanted));
   const hasAccess = !findCurrentAppUpgrade(service) || judgeUpgradeStart(view, service) === 'started';
   return [
     ...left.filter((each) => !hasAccess || !isAmong(present, each)),
-    ...had.filter((each) => !isAmong([...present, ...left], each)),
+    ...formerlyMounted.filter((each) => !isAmong([...present, ...left], each)),
   ].slice(-LEFT_DIRECTORIES_MAX);
 }
