@@ -88,7 +88,10 @@ function describeAge({ view, now }: TextContext, use: DataUse): string {
   const status = view.nodes.get(use.node_id)?.status;
   if (isOpen(use) && status?.state === 'ready') return 'in use now';
   const time = (isOpen(use) && status?.down_since) || (hasChanged(use) && use.last_write);
-  if (!time) return isOpen(use) ? 'perhaps written' : 'never written';
+  if (!time && isOpen(use)) return 'perhaps written';
+  // Writes are recorded for each node, so those before a move or a restore belong to another use.
+  const wasFilled = [...view.volumes.byName(use.volume)].some(({ generation }) => generation > 1);
+  if (!time) return wasFilled ? 'not written since its last move or restore' : 'not written by a task';
   if (now === undefined) return `last written at ${time.replace(/\.\d+/, '')}`;
   return `last written ${formatHumanDuration(now - parseTime(time)).toLowerCase()} ago`;
 }
