@@ -111,9 +111,10 @@ export class DatasetObserver {
   #replaceUses(id: string, name: string, own: readonly ObservedUse[]): void {
     const old = this.#changed.get(id) ?? this.#view.datasets.get(id);
     const formatKey = ({ service, target, node_id }: DatasetUse): string => JSON.stringify([service, target, node_id]);
-    const uses = [...(old?.uses ?? []).filter((use) => !belongsTo(use, name)), ...own.map((use) => makeDatasetUse(use))].sort(
-      (a, b) => (formatKey(a) < formatKey(b) ? -1 : 1),
-    );
+    const uses = [
+      ...(old?.uses ?? []).filter((use) => !belongsTo(use, name)),
+      ...own.map((use) => makeDatasetUse(use)),
+    ].sort((a, b) => (formatKey(a) < formatKey(b) ? -1 : 1));
     const database = own.find((use) => use.database !== '')?.database ?? old?.database ?? '';
     const base = old ?? makeDataset({ id, location: own[0] ? toLocation(own[0]) : {} });
     if (!isSameMessage(uses, base.uses) || database !== base.database)

@@ -14,7 +14,7 @@ import { STACK_LABEL } from '../labels.js';
 import { formatNodeArgument, getNodeName } from '../node/name.js';
 import { getTaskReason } from '../reasons.js';
 import { getNodeAttribute, matchesConstraints, parseConstraint } from '../service/constraint.js';
-import { fitsPlacement } from '../service/placement.js';
+import { fitsPlacement, formatUnpinCommand } from '../service/placement.js';
 import { isBeingMoved, isBeingRestored, isPromoting } from '../volume/activity.js';
 import { isWalReceiver } from '../volume/archive.js';
 import { findLatestBackupAge } from '../volume/backup-age.js';
@@ -27,7 +27,13 @@ import {
 } from '../volume/doubts.js';
 import { listAwaitedHolders, listFallbacks } from '../volume/fallbacks.js';
 import { formatRecordName } from '../volume/host-folder.js';
-import { adviseOnNodeRestore, listNodeVolumes, planLostData, type LostDataPlan } from '../volume/lost-data.js';
+import {
+  adviseOnNodeRestore,
+  listNodeVolumes,
+  listRestoredVolumes,
+  planLostData,
+  type LostDataPlan,
+} from '../volume/lost-data.js';
 import { findMembership } from '../volume/membership.js';
 import { createNodeNameLookup, formatVolumeRef } from '../volume/refs.js';
 import { isStandby } from '../volume/standby.js';
@@ -192,16 +198,16 @@ type LossContext = Pick<HealthContext, 'view' | 'now' | 'findPendingRestore' | '
 /** Returns undefined if no backup would start a task, or if the leader is about to restore all of them anyway. */
 export function findNodeRestoreOffer(nodeIds: readonly string[], context: LossContext): LostDataPlan | undefined {
   const plan = planLostData(nodeIds, context.view, context.now);
-  const volumes = [...plan.volumes.map(({ volume }) => volume), ...plan.stacks.flatMap((each) => each.lostVolumes)];
+  const volumes = listRestoredVolumes(plan);
   if (volumes.every((volume) => context.findPendingRestore?.(volume))) return undefined;
   const commands = [...listUnpinnings(nodeIds, context.view).map(({ command }) => command), toNodeRestore(plan)];
   const startsTasks = ({ id }: Volume): boolean => findObstacle(context, commands, { volumeId: id }) === undefined;
-  return plan.stacks.length > 0 || volumes.some(startsTasks) ? plan : undefined;
+  return volumes.some(startsTasks) ? plan : undefined;
 }
 
-const toNodeRestore = ({ volumes }: LostDataPlan): AdvisedCommand => ({
+const toNodeRestore = (plan: LostDataPlan): AdvisedCommand => ({
   kind: 'node restore',
-  nodeIds: [...new Set(volumes.map(({ volume }) => volume.node_id))],
+  nodeIds: [...new Set(listRestoredVolumes(plan).map(({ node_id }) => node_id))],
 });
 
 /**
@@ -271,9 +277,8 @@ function listUnpinnings(nodeIds: readonly string[], view: HealthView): { text: s
     .flatMap((service) => {
       const [{ name }, removedConstraints] = [service.spec, listUnmetConstraints(service, liveNodes)];
       if (removedConstraints.length === 0) return [];
-      const flags = removedConstraints.map((constraint) => `--constraint-rm ${shellQuote(constraint)}`).join(' ');
       return {
-        text: `unpin ${name}${formatStackFileHint(service)} with "swarm service update --detach ${flags} ${name}"`,
+        text: `unpin ${name}${formatStackFileHint(service)} with "${formatUnpinCommand(name, removedConstraints)}"`,
         command: { kind: 'service update', service: name, removedConstraints },
       };
     });

@@ -1,3 +1,4 @@
+import { shellQuote } from '../../lib/shell-quote.js';
 import type { Node, Service } from '../../proto/types.js';
 import { supportsAnyPlatform } from '../image/platform.js';
 import { matchesConstraints, parseConstraint, type PlacementConstraint } from './constraint.js';
@@ -12,3 +13,6 @@ export function fitsPlacement(node: Node, service: Service): boolean {
   constraintCache.set(service, constraints);
   return matchesConstraints(constraints, node) && supportsAnyPlatform(placement.platforms, node);
 }
+
+export const formatUnpinCommand = (service: string, constraints: readonly string[]): string =>
+  `swarm service update --detach ${constraints.map((each) => `--constraint-rm ${shellQuote(each)} `).join('')}${service}`;

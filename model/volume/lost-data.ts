@@ -89,6 +89,11 @@ export function planLostData(nodeIds: readonly string[], view: LostDataView, now
   return { volumes, stacks, others: all.filter((volume) => !planned.includes(volume)) };
 }
 
+export const listRestoredVolumes = ({ volumes, stacks }: LostDataPlan): Volume[] => [
+  ...volumes.map(({ volume }) => volume),
+  ...stacks.flatMap(({ lostVolumes }) => lostVolumes),
+];
+
 /** Whether the managers were recovered since the last backup that they know, so that they may have missed later ones. */
 export const predatesRecovery = ({ backup_status }: Volume, view: Pick<LostDataView, 'cluster'>): boolean =>
   parseTime(view.cluster()?.recovered_at ?? '') > parseTime(backup_status.last_good_at);
@@ -183,8 +188,8 @@ export const describeLostRecord = (record: Volume): string =>
   `${record.host_folder ? 'folder' : 'volume'} ${findRecordLabel(record) ?? record.id}`;
 
 /** Returns the step of advice that offers the command, or undefined if that would restore nothing. */
-export function adviseOnNodeRestore({ volumes, stacks }: LostDataPlan, view: LostDataView): string | undefined {
-  const restored = [...volumes.map(({ volume }) => volume), ...stacks.flatMap(({ lostVolumes }) => lostVolumes)];
+export function adviseOnNodeRestore(plan: LostDataPlan, view: LostDataView): string | undefined {
+  const [{ volumes, stacks }, restored] = [plan, listRestoredVolumes(plan)];
   const [first] = restored;
   if (!first) return undefined;
   const nodeIds = [...new Set(restored.map(({ node_id }) => node_id))];

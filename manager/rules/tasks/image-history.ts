@@ -188,7 +188,11 @@ function findHistoryToStore(view: StoreView, name: string, before: StoreView): I
   const stored = findStoredImages(view, name);
   if (service) {
     const sources = listSourceHistories(view, service);
-    const left_directories = listLeftDirectories(view, service, former ? [computeHistoryWithDirectories(before, former)] : sources);
+    const left_directories = listLeftDirectories(
+      view,
+      service,
+      former ? [computeHistoryWithDirectories(before, former)] : sources,
+    );
     const isNeeded = service.app_upgrade !== null || sources.length + left_directories.length > 0;
     return isNeeded ? { ...computeHistory(view, service), directories: [], left_directories } : undefined;
   }
@@ -239,7 +243,11 @@ function findUndoneImage(
  * left the volume `a` for `b`, then `app:1` on `a` is still too old. A directory to which the service returns keeps its
  * image until the present one has had access to it.
  */
-function listLeftDirectories(view: StoreView, service: Service, earlierHistories: readonly ImageHistory[]): OpenedDirectory[] {
+function listLeftDirectories(
+  view: StoreView,
+  service: Service,
+  earlierHistories: readonly ImageHistory[],
+): OpenedDirectory[] {
   const left = earlierHistories.flatMap(({ left_directories }) => left_directories);
   const formerlyMounted = earlierHistories.flatMap(({ directories, starting_image, last_image }) =>
     (starting_image || last_image) === ''

@@ -11,6 +11,7 @@ import { resolveOnLossPolicy } from '../../../model/volume/binding.js';
 import { findCopyOnNode, markStale, withFilledCopy } from '../../../model/volume/copies.js';
 import { listDoubtKinds } from '../../../model/volume/doubts.js';
 import { isTrueCopyLost } from '../../../model/volume/fallbacks.js';
+import { planLostData } from '../../../model/volume/lost-data.js';
 import { formatExactVolumeRef } from '../../../model/volume/names.js';
 import { makeBackupChoice } from '../../../proto/blank.js';
 import type { Service, Volume } from '../../../proto/types.js';
@@ -18,6 +19,7 @@ import type { GroupMember } from '../../cluster/members/group.js';
 import { planNodeRemoval } from '../../cluster/members/node-requests.js';
 import { withReportedFolder, withRestoredFolder } from '../../data/backups/host-folders.js';
 import { planNodeRestore } from '../../data/backups/node-restore.js';
+import { chooseRestoreTargetNode } from '../../data/backups/nodes.js';
 import { decideRestore } from '../../data/backups/requests.js';
 import { applyCopyChoice, checkChoice, listChosenCompanions } from '../../data/volumes/choice.js';
 import { resolveNode, resolveService } from '../../rules/objects/resolve.js';
@@ -67,9 +69,7 @@ export class CommandDraft {
       case 'volume move':
         return this.#move(this.#getVolume(command.volumeId));
       case 'node restore':
-        for (const record of planNodeRestore({ ...moment, newId: () => OPERATION_ID }, command.nodeIds).records)
-          this.#fill(record);
-        return;
+        return this.#restoreNodes(command.nodeIds);
       case 'node rm':
         return this.#removeNode(command.nodeId);
       case 'node update': {
@@ -132,6 +132,16 @@ export class CommandDraft {
     const choice = { nodeId };
     for (const next of volumes.flatMap((volume) => applyCopyChoice(draft, volume, choice, this.#moment.now)))
       this.#putVolume(next);
+  }
+
+  /** A stack that goes back as a whole is tried with its present services, since only the target has those of its set. */
+  #restoreNodes(nodeIds: readonly string[]): void {
+    const { draft } = this;
+    const { stacks } = planLostData(nodeIds, draft, this.#moment.now);
+    for (const record of planNodeRestore({ ...this.#moment, newId: () => OPERATION_ID }, nodeIds).records)
+      this.#fill(record);
+    for (const volume of stacks.flatMap(({ lostVolumes }) => lostVolumes))
+      this.#fill(volume, chooseRestoreTargetNode(draft, volume).id);
   }
 
   #move(volume: Volume): void {

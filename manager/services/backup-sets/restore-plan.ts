@@ -14,7 +14,7 @@ import { isSchedulable } from '../../../model/node/schedulable.js';
 import { isReproducibleVolume } from '../../../model/project/mounts.js';
 import { validateStackSize } from '../../../model/revision/stack-size.js';
 import { matchesConstraints, parseConstraint } from '../../../model/service/constraint.js';
-import { fitsPlacement } from '../../../model/service/placement.js';
+import { fitsPlacement, formatUnpinCommand } from '../../../model/service/placement.js';
 import { shouldHaveNoTasks } from '../../../model/service/stopped.js';
 import { formatRehearsalStackName, parseRehearsalStackName } from '../../../model/stack/backup.js';
 import { ensureVolumeAllows } from '../../../model/volume/arbiter.js';
@@ -224,8 +224,8 @@ function shouldSkipRun({ id, spec, run_skipped }: Service, manifest: SetManifest
 }
 
 /**
- * Checks that some node can run the service, and drops unsatisfiable constraints if the user allows that. Constraints
- * often name the hosts of the lost cluster.
+ * Checks that some node can run the service. Constraints often name lost hosts, so it drops those that no node meets, if
+ * the user allows that, or has removed them from the present service since the set was made.
  */
 function ensureSchedulable(
   view: StoreView,
@@ -243,8 +243,11 @@ function ensureSchedulable(
     (satisfiable, constraint) => (isMet([...satisfiable, constraint]) ? [...satisfiable, constraint] : satisfiable),
     [],
   );
-  const unmet = task.placement.constraints.filter((constraint) => !constraints.includes(constraint)).join(' and ');
-  if (drop_constraints && unmet !== '') {
+  const unmetConstraints = task.placement.constraints.filter((constraint) => !constraints.includes(constraint));
+  const unmet = unmetConstraints.join(' and ');
+  const present = view.services.byName(name)?.spec.task_template;
+  const stillWanted = unmetConstraints.filter((each) => !present || present.placement?.constraints.includes(each));
+  if (unmet !== '' && (drop_constraints || stillWanted.length === 0)) {
     warnings.push(`${name} loses its constraint ${unmet}, which no node meets`);
     return {
       ...service,
@@ -258,10 +261,11 @@ function ensureSchedulable(
   const cure = unavailable
     ? `${formatNodeName(view, unavailable.id)} is such a node, but takes no tasks now. Bring it back`
     : 'Add such a node';
-  throw createRestoreError(stack, `${name} needs a node with ${unmet}. ${cure}, or ${adviseOnConstraint(options)}`);
+  const advice = present ? `use "${formatUnpinCommand(name, stillWanted)}"` : adviseOnConstraint(options);
+  throw createRestoreError(stack, `${name} needs a node with ${unmet}. ${cure}, or ${advice}`);
 }
 
-/** Only `stack restore` has the flag. A rehearsal begins with the present version, and so with its constraints. */
+/** Only `stack restore` has the flag, and only it meets services that are gone. A rehearsal begins with the present version, and so with its constraints. */
 function adviseOnConstraint({ stack, rehearsal, automatic }: StackRestoreOptions): string {
   if (rehearsal) return 'first change the constraint in a deploy with the present images, and without --rehearse';
   const tested = automatic ? parseRehearsalStackName(stack) : undefined;
