@@ -187,6 +187,8 @@ export interface Backend {
   readonly hasSubpaths: boolean;
   /** Whether `swarm node reboot` works. */
   readonly canReboot: boolean;
+  /** No seed can then afford a mistake that is noticed hours later. */
+  readonly hasRealTime?: boolean;
   /** Without these, no image updates itself, and the operator deploys by hand. */
   readonly registry?: Registry;
   readonly repository?: GitRepository;

@@ -12,6 +12,8 @@ const READ_EVERY = 3;
 export class Clients {
   readonly sites: Site[] = [];
   readonly calls: CallRecord[] = [];
+  /** Nobody comes by themselves. */
+  isPaused = false;
   readonly #backend: Backend;
   readonly #listNodes: () => readonly string[];
   readonly #pending = new Set<Promise<unknown>>();
@@ -43,7 +45,7 @@ export class Clients {
       const nodes = this.#listNodes();
       // The offset gives each node reads too, whatever their number is.
       const host = nodes[(turn + Math.floor(turn / (READ_EVERY * nodes.length))) % nodes.length];
-      for (const site of host === undefined ? [] : this.#visited) {
+      for (const site of host === undefined || this.isPaused ? [] : this.#visited) {
         const request = turn % READ_EVERY === 0 ? READ : ({ type: 'add', number: this.#numbers++ } as const);
         const call = this.#call(site, host ?? '', request).finally(() => this.#pending.delete(call));
         this.#pending.add(call);
@@ -54,6 +56,17 @@ export class Clients {
   }
   stop(): void {
     this.#isStopped = true;
+  }
+
+  /** Adds one number to each site. Returns these numbers. */
+  async addNumbers(): Promise<number[]> {
+    const [host = ''] = this.#listNodes();
+    const adds = this.#visited.map((site) => ({ site, number: this.#numbers++ }));
+    await Promise.all(adds.map(({ site, number }) => this.#call(site, host, { type: 'add', number })));
+    return adds.map(({ number }) => number);
+  }
+  async readNumbers(): Promise<void> {
+    await Promise.all(this.#listPairs().map(({ site, host }) => this.#call(site, host, READ)));
   }
 
   /** Whether each site of the stack has answered its last call through each node, and that began after `since`. */
@@ -76,9 +89,12 @@ export class Clients {
 
   /** Reads and checks each site through each node. */
   async audit(): Promise<void> {
-    const pairs = this.#visited.flatMap((site) => this.#listNodes().map((host) => ({ site, host })));
-    await Promise.all(pairs.map(({ site, host }) => this.#call(site, host, READ)));
-    await Promise.all(pairs.map(({ site, host }) => this.#check(site, host)));
+    await this.readNumbers();
+    await Promise.all(this.#listPairs().map(({ site, host }) => this.#check(site, host)));
+  }
+
+  #listPairs(): { site: Site; host: string }[] {
+    return this.#visited.flatMap((site) => this.#listNodes().map((host) => ({ site, host })));
   }
 
   /** The check needs every member of a store, and an update that is still running stops them in turn. */

@@ -99,6 +99,11 @@ export interface StatusReport {
   readonly risks: readonly VolumeRisk[];
 }
 
+/** The operator has added these numbers by mistake, one to each site. */
+export interface MistakeRecord {
+  readonly numbers: readonly number[];
+}
+
 export interface PushRecord {
   readonly at: Millis;
   readonly commit: string;
@@ -136,6 +141,7 @@ export interface History {
   /** Both are oldest first, and unset in a history without a repository. */
   readonly pushes?: readonly PushRecord[];
   readonly followReports?: readonly FollowReport[];
+  readonly mistake?: MistakeRecord | undefined;
   readonly runs: readonly ContainerRun[];
   /** From the end of the last fault until the last calls, which are a read and a check at each node. */
   readonly recovery: Interval;

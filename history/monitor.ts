@@ -67,6 +67,8 @@ function parseFollow(output: string, at: Millis, end: Millis): FollowReport | un
 export class Monitor {
   readonly reports: StatusReport[] = [];
   readonly followReports: FollowReport[] = [];
+  /** Only `sample` adds reports. */
+  isPaused = false;
   readonly #hasPushed: () => boolean;
   readonly #backend: Backend;
   readonly #host: string;
@@ -82,7 +84,7 @@ export class Monitor {
   async run(): Promise<void> {
     const { clock } = this.#backend;
     for (let due = clock.now() + INTERVAL; !this.#isStopped; await sleep(clock, SECOND)) {
-      if (clock.now() < due) continue;
+      if (this.isPaused || clock.now() < due) continue;
       await this.sample();
       if (this.#hasPushed()) await this.#sampleFollow();
       due = clock.now() + INTERVAL;

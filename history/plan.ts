@@ -3,6 +3,7 @@ import { MINUTE, SECOND, type Millis } from '../lib/clock.js';
 import { Dice } from '../sim/dice.js';
 import { APP_VERSIONS, FAULT_TYPES, type Fault, type Topology } from './backend.js';
 import { COMMANDS } from './operator/commands.js';
+import type { MistakePlan } from './operator/mistake.js';
 import { HOME, type OperatorPlan } from './operator/operator.js';
 import { EDITS, type EditName } from './project/edits.js';
 import { canBeUpgraded, drawNamingTraits, drawProject, STORE_MEMBERS, type Project } from './project/project.js';
@@ -37,6 +38,7 @@ export type Step = CommandStep | FaultStep;
 export interface Plan extends OperatorPlan {
   readonly seed: number;
   readonly steps: readonly Step[];
+  readonly mistake?: MistakePlan | undefined;
 }
 
 export interface PlanOptions {
@@ -48,7 +50,7 @@ export interface PlanOptions {
 
 const COMMAND_STEPS = 8;
 /** Beyond all seeds that are searched. */
-const [TRAIT_STREAM, APP_UPGRADE_STREAM] = [2 ** 29, 2 ** 30];
+const [MISTAKE_STREAM, TRAIT_STREAM, APP_UPGRADE_STREAM] = [2 ** 28, 2 ** 29, 2 ** 30];
 /** Some faults end before a node counts as down, and some after. */
 const DURATIONS = [2, 10, 25, 50, 50].map((seconds) => seconds * SECOND);
 /** A volume with `x-on-loss: empty` waits for a minute, and one with `restore` for three. */
@@ -79,6 +81,7 @@ export const listVocabulary = (): string[] => [
   'full-disk',
   'upgrade',
   'app upgrade',
+  'mistake',
 ];
 
 function drawTopology(dice: Dice): Topology {
@@ -177,6 +180,15 @@ function withAppUpgrades(
   return all;
 }
 
+/** So does the mistake. Most are noticed within an hour, since time costs the simulator as much as commands do. */
+function drawMistake(seed: number, only: PlanOptions['only']): MistakePlan | undefined {
+  const dice = new Dice(seed + MISTAKE_STREAM);
+  const isThrown = dice.chance(150);
+  const after = dice.between(20, 35) * MINUTE;
+  const noticedAfter = dice.pick([5, 35, 35, 35, 50, 50, 175, 260]) * MINUTE;
+  return (only?.includes('mistake') ?? isThrown) ? { after, noticedAfter } : undefined;
+}
+
 /**
  * Each seed uses only some of the commands, edits and faults (swarm testing, Groce et al., 2012). A sequence of a few
  * particular commands is then far more likely than with one distribution for all seeds.
@@ -242,6 +254,7 @@ export function drawPlan(seed: number, { only, steps: kept }: PlanOptions = {}):
     edits: traits.includes('replicas') ? [...new Set([...edits, 'changeReplicas' as const])] : edits,
     mayLoseManager: mayLoseManager(topology, outage),
     weights: Object.fromEntries([...weights, ...traits.flatMap((name) => Object.entries(TRAIT_WEIGHTS[name] ?? {}))]),
+    mistake: hasHolders ? drawMistake(seed, only) : undefined,
     steps: numbered.filter(({ number }) => kept?.includes(number) ?? true),
   };
 }

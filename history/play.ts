@@ -6,6 +6,7 @@ import type { FaultRecord, History } from './history.js';
 import { Monitor } from './monitor.js';
 import { resumeBackups } from './operator/backups.js';
 import { backUpManagers } from './operator/hosts.js';
+import { makeMistake } from './operator/mistake.js';
 import { HOME, Operator } from './operator/operator.js';
 import { recover } from './operator/recovery.js';
 import { takeStep } from './operator/step.js';
@@ -79,9 +80,10 @@ export async function playPlan(
     }
     trace('recovery');
     const recoveryStart = clock.now();
-    if (hasStarted && (await recover(operator, monitor))) {
-      await resumeBackups(operator, monitor);
-    }
+    const hasRecovered = hasStarted && (await recover(operator, monitor));
+    if (hasRecovered) await resumeBackups(operator, monitor);
+    const mayErr = hasRecovered && !backend.hasRealTime;
+    const mistake = mayErr && plan.mistake ? await makeMistake(operator, monitor, plan.mistake) : undefined;
     clients.stop();
     monitor.stop();
     await observers;
@@ -103,6 +105,7 @@ export async function playPlan(
       absences,
       reports: monitor.reports.toSorted((a, b) => a.at - b.at),
       ...(backend.repository && { pushes: operator.pushes, followReports: monitor.followReports }),
+      mistake,
       runs,
       recovery,
     };

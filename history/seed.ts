@@ -67,6 +67,7 @@ export function judgeHistory(history: History): Omit<SeedResult, 'seed' | 'steps
     faults: faults.length,
     'ways back from an app upgrade': commands.filter(({ args, outcome }) => args.includes('--set') && outcome === 'ok')
       .length,
+    'undone mistakes': Number(history.mistake !== undefined),
     requests: calls.length,
     'confirmed numbers': calls.filter(({ request, outcome }) => request.type === 'add' && outcome === 'ok').length,
     'seconds of history': Math.round((recovery.end - start) / 1000),

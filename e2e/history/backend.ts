@@ -111,6 +111,7 @@ function openBackend(
     hasNfs: false,
     hasSubpaths: false,
     canReboot: false,
+    hasRealTime: true,
     getAddress: (host) => lab.address(host),
     createFolder: (host, path) => changeFiles(host, 'mkdir -p "$1"', path),
     createLink: (host, target, path) =>

@@ -9,6 +9,7 @@ import { checkPushes } from './pushes.js';
 import { checkQuestions } from './questions.js';
 import { checkFailovers, checkFirstDeploy, checkRecovery, checkRollbacks } from './recovery.js';
 import { checkRehearsals } from './rehearsals.js';
+import { checkSavedData, checkUndo } from './saved-data.js';
 import { checkDisplacements, checkSharedVolumes, checkSingleServers } from './servers.js';
 import { checkStatelessSite } from './stateless.js';
 import { checkOffers, checkVersions } from './versions.js';
@@ -23,6 +24,7 @@ const HISTORY_CHECKS = [
   checkBackups,
   checkSuspectBackups,
   checkPromisedBackups,
+  checkSavedData,
   checkRehearsals,
   checkOffers,
   checkPushes,
@@ -34,6 +36,7 @@ const SITE_CHECKS = [
   checkRollbacks,
   checkFailovers,
   checkRecovery,
+  checkUndo,
   checkVersions,
   checkStatelessSite,
 ];

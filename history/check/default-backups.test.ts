@@ -17,6 +17,8 @@ function breaksPromise(parts: Partial<History>): boolean {
 test('a promised backup must be there after the loss of its volume, unless a second fault has taken it', () => {
   assert.ok(breaksPromise({}));
   assert.ok(breaksPromise({ faults: [LOSS, fault('cut', 110, 120)] }), 'a holder that has returned has its backups');
+  const empty = command(200, 'volume use --empty shop_db1', '', { isAdvised: true });
+  assert.ok(breaksPromise({ commands: [command(80, 'stack restore --yes shop'), empty] }), 'no command ends backups');
   assert.ok(!breaksPromise({ reports: [reportRisk(90, 'none')] }));
   assert.ok(!breaksPromise({ faults: [LOSS, fault('full-disk', 85, 99)] }));
   assert.ok(!breaksPromise({ faults: [LOSS, fault('cut', 150, 210)] }));

@@ -1,10 +1,7 @@
 /** What `status` promises of a backup on the swarm's own nodes holds after the loss of one host. */
 import { type CommandRecord, type FaultRecord, type History } from '../history.js';
-import { AFTERMATH, formatCommand, formatTime, isRefused, listRunning, overlaps } from './facts.js';
+import { AFTERMATH, formatCommand, formatTime, listRunning, overlaps } from './facts.js';
 import type { Violation } from './violation.js';
-
-/** After these, a backup may be gone, or be of other data. The lost host itself is removed in any case. */
-const MAY_END_BACKUPS = /^(volume (use|rm|restore)|stack (rm|restore)|node restore|manager restore|leave|init)\b/;
 
 /** `status` advises an empty start only if nothing is left, so that advice breaks an earlier promise of a backup. */
 export const checkPromisedBackups = (history: History): Violation[] =>
@@ -33,14 +30,6 @@ function hasOtherCause(history: History, loss: FaultRecord, promisedAt: number, 
   const lately = { start: advised.start - AFTERMATH, end: advised.start };
   return (
     history.faults.some((fault) => fault !== loss && overlaps(fault, fault.type === 'full-disk' ? since : lately)) ||
-    history.absences.some((absence) => absence.host !== loss.host && overlaps(absence, since)) ||
-    history.commands.some(
-      (each) =>
-        each !== advised &&
-        overlaps(each, since) &&
-        !isRefused(each) &&
-        MAY_END_BACKUPS.test(formatCommand(each)) &&
-        !each.isAdvised,
-    )
+    history.absences.some((absence) => absence.host !== loss.host && overlaps(absence, since))
   );
 }

@@ -53,6 +53,14 @@ export function hasBackupSets(commands: readonly CommandRecord[], stack: string)
   return !Object.values(file.volumes ?? {}).some((keys) => keys['x-backup']);
 }
 
+/** Whether no file of the stack has an `x-backup`. A rollback may have brought back any of them. */
+export function reliesOnDefaultBackups(commands: readonly CommandRecord[], stack: string): boolean {
+  const files = listFiles(commands).filter((each) => each.stack === stack);
+  const hasKey = ({ file }: { file: StackFile }): boolean =>
+    [file, ...Object.values(file.volumes ?? {})].some((keys) => keys['x-backup'] !== undefined);
+  return files.length > 0 && !files.some(hasKey);
+}
+
 /** `name` may be a template with the task's slot. */
 export const isVolumeNamed = (volume: string, name: string): boolean =>
   [volume, volume.replace(/\d+$/, '{{.Task.Slot}}')].includes(name);

@@ -120,12 +120,13 @@ function findBackupStart({ commands, runs }: History, { start, command }: Consen
       start,
       ...runs.filter(({ service }) => service.startsWith('swarm-standby-')).map((run) => run.start),
     );
-  const requestedTime = findRequestedTime(command);
-  if (requestedTime !== undefined) return requestedTime;
   const { stack, volume, oldest = -Infinity } = fallback;
+  // Only a volume can be restored to any time. A stack gets the last set before it.
+  const requestedTime = findRequestedTime(command);
+  if (requestedTime !== undefined && volume !== undefined) return requestedTime;
   const coversData = ({ args }: CommandRecord): boolean => args.includes(args[0] === 'stack' ? stack : (volume ?? ''));
   // The set from before an upgrade need not be the last.
-  const candidates = command?.args.includes('--set') ? [] : commands;
+  const candidates = command?.args.includes('--set') || requestedTime !== undefined ? [] : commands;
   const requested = candidates.findLast(
     (each) => each.end <= start && isBackup(each) && !isUnfinished(each) && coversData(each),
   );

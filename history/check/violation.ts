@@ -24,7 +24,7 @@ export type Violation = Base &
       }
     | { readonly rule: 'two servers' | 'displaced server'; readonly first: ContainerRun; readonly second: ContainerRun }
     | { readonly rule: 'damaged database'; readonly site: Site; readonly server: ContainerRun | undefined }
-    | { readonly rule: 'invented numbers' | 'no failover' | 'older version' | 'wrong version'; readonly site: Site }
+    | { readonly rule: 'invented numbers' | 'no failover' | 'older version' | 'wrong version' | 'lasting mistake'; readonly site: Site }
     | {
         readonly rule:
           | 'needless refusal'
@@ -36,7 +36,7 @@ export type Violation = Base &
           | 'false alarm';
         readonly command: CommandRecord;
       }
-    | { readonly rule: 'missed schedule'; readonly volume: string }
+    | { readonly rule: 'missed schedule' | 'unsaved data'; readonly volume: string }
     | { readonly rule: 'separated volume'; readonly directories: readonly string[] }
     | { readonly rule: 'unannounced failures'; readonly site: Site; readonly calls: readonly CallRecord[] }
     | { readonly rule: 'failed rollback' | 'no recovery'; readonly site: Site; readonly output: string }

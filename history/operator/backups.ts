@@ -9,6 +9,7 @@ import {
 } from '../check/backups.js';
 import { RESTART_TIME } from '../check/facts.js';
 import { findVolumePolicy, hasBackupSets } from '../check/policies.js';
+import { listUnsavedVolumes, SET_TIME } from '../check/saved-data.js';
 import type { Monitor } from '../monitor.js';
 import { MAIN_STACK } from '../project/stack-file.js';
 import { applyRemedy, readRemedies } from './advice.js';
@@ -21,6 +22,7 @@ const RETRY_DELAY: Millis = 12 * SECOND;
 
 export async function resumeBackups(operator: Operator, monitor: Monitor): Promise<void> {
   const { commands } = operator;
+  await waitForDefaultBackups(operator, monitor);
   const volumes = (await monitor.sample())?.risks.map(({ volume }) => volume) ?? [];
   const lines = hasBackupSets(commands, MAIN_STACK)
     ? [`stack backup ${MAIN_STACK}`]
@@ -30,6 +32,16 @@ export async function resumeBackups(operator: Operator, monitor: Monitor): Promi
   for (const line of lines) outcomes.push(await backUp(operator, line));
   if (outcomes.every(Boolean)) await waitForScheduledBackups(operator, monitor);
   await operator.waitUntilSteady(RESTART_TIME);
+}
+
+/** A requested set would hide that the schedule has never begun. */
+async function waitForDefaultBackups({ backend, commands, clients }: Operator, monitor: Monitor): Promise<void> {
+  const { clock } = backend;
+  for (const since = clock.now(); ; await sleep(clock, RETRY_DELAY)) {
+    const [report, runs] = [await monitor.sample(), await backend.listRuns()];
+    if (clock.now() > since + SET_TIME + RETRY_DELAY) return;
+    if (report && listUnsavedVolumes({ commands, calls: clients.calls, runs }, report, since).length === 0) return;
+  }
 }
 
 /** An update may have dropped a volume that `status` still lists, since an old task uses it. */

@@ -2,6 +2,7 @@
 import type { Violation } from '../../history/check/violation.js';
 import type { Plan } from '../../history/plan.js';
 import type { StorageType } from '../../history/project/project.js';
+import { MINUTE } from '../../lib/clock.js';
 import type { ClusterMutation } from './cluster-mutation.js';
 
 export interface HistoryMutation extends Omit<ClusterMutation, 'rules' | 'world'> {
@@ -233,5 +234,28 @@ export const historyMutations: readonly HistoryMutation[] = [
     isPromising: ({ project }) =>
       project.services.some(({ id, stateless, update }) => id === 'blog' && stateless && update?.['failure_action']),
     seed: 279,
+  },
+];
+
+export const slowHistoryMutations: readonly HistoryMutation[] = [
+  {
+    title: 'makes no default backup of an anonymous volume',
+    file: 'manager/services/backup-sets/default-schedule.ts',
+    find: 'record.anonymous !== null',
+    replace: 'false',
+    rule: 'unsaved data',
+    only: ['default backups', 'anonymous volume'],
+    isPromising: (plan) => hasStorage(plan, 'anonymous volume'),
+    seed: 4,
+  },
+  {
+    title: 'keeps only the last two sets',
+    file: 'manager/services/backup-sets/backup.ts',
+    find: 'getBackupSetRetention(policy)',
+    replace: '(spared.splice(0), { ...getBackupSetRetention(policy), last: 2, hourly: 0 })',
+    rule: 'lasting mistake',
+    only: ['default backups', 'anonymous volume', 'mistake'],
+    isPromising: (plan) => hasStorage(plan, 'anonymous volume') && plan.mistake?.noticedAfter === 35 * MINUTE,
+    seed: 4,
   },
 ];
