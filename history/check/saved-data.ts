@@ -31,7 +31,8 @@ export function listUnsavedVolumes(observed: Observed, report: StatusReport, wri
   const isSaved = (volume: string): boolean =>
     report.risks.some(
       (risk) =>
-        risk.volume.replace(/@.*/, '') === volume && (risk.backupAt ?? risk.savedUntil ?? -Infinity) >= report.at - SET_TIME,
+        risk.volume.replace(/@.*/, '') === volume &&
+        (risk.backupAt ?? risk.savedUntil ?? -Infinity) >= report.at - SET_TIME,
     );
   return observed.runs
     .filter((run) => writers.has(run.id) && (run.end ?? Infinity) > report.at && isCoveredByDefault(observed, run))

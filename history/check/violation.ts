@@ -24,7 +24,10 @@ export type Violation = Base &
       }
     | { readonly rule: 'two servers' | 'displaced server'; readonly first: ContainerRun; readonly second: ContainerRun }
     | { readonly rule: 'damaged database'; readonly site: Site; readonly server: ContainerRun | undefined }
-    | { readonly rule: 'invented numbers' | 'no failover' | 'older version' | 'wrong version' | 'lasting mistake'; readonly site: Site }
+    | {
+        readonly rule: 'invented numbers' | 'no failover' | 'older version' | 'wrong version' | 'lasting mistake';
+        readonly site: Site;
+      }
     | {
         readonly rule:
           | 'needless refusal'

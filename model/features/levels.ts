@@ -9,7 +9,7 @@ export const DOCKER_SEMANTICS_LEVEL = 25;
 export const ANONYMOUS_CONTENT_LEVEL = 25;
 /** From this level on, workers keep the only manager's backup, and a recovery records whose backups are unknown. */
 export const WORKER_COPIES_LEVEL = 25;
-/** From this level on, the record of a stack's backups pins sets. */
+/** From this level on, the record of a stack's backups pins sets, and says since when it lacks its first one. */
 export const PINNED_SETS_LEVEL = 25;
 /** From this level on, every manager withholds a backup target's raw errors in the timeline from roles below `admin`. */
 export const RAW_ERRORS_LEVEL = 25;

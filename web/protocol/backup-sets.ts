@@ -67,6 +67,8 @@ export interface StoredBackupSet extends Pick<
   missing: string[];
   /** The holder of one of its volumes is down, or has lost that backup. */
   isUnreachable?: boolean;
+  /** Why it outlives the schedule, and until when. */
+  pin?: string;
 }
 
 /** "" selects all stacks. */

@@ -17,6 +17,7 @@ import {
   resolveStackBackup,
 } from '../../model/stack/backup.js';
 import { formatMissingVolume, listMissingNames, isPartialSet } from '../../model/stack/partial-set.js';
+import { describePin } from '../../model/stack/pinned-sets.js';
 import { formatRetention } from '../../model/volume/policy.js';
 import { computeStackDailyUpload } from '../../model/volume/uploads.js';
 import type { Cluster, StackBackup, StackOperation, Volume } from '../../proto/types.js';
@@ -51,6 +52,7 @@ export const backupSetHandlers: CallHandlerMap<BackupSetCalls> = {
           missing: listMissingNames(contents),
           cluster: cluster_id,
           ...(contents.is_unreachable && { isUnreachable: true }),
+          ...(contents.pin && { pin: describePin(contents.pin) }),
           isForeign: cluster_id !== ownCluster.id,
         })),
       errors: warnings,

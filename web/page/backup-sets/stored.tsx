@@ -92,9 +92,10 @@ const COLUMNS: DataTableColumn<StoredBackupSet>[] = [
   },
 ];
 
-const renderSetNote = ({ isForeign, cluster, missing }: StoredBackupSet) =>
-  (isForeign || missing.length > 0) && (
+const renderSetNote = ({ isForeign, cluster, missing, pin }: StoredBackupSet) =>
+  (isForeign || missing.length > 0 || pin !== undefined) && (
     <span class="soft">
+      {pin && `Pinned: ${pin}. `}
       {missing.length > 0 && `Lacks ${missing.join(', ')}. `}
       {isForeign && (
         <>
