@@ -143,6 +143,7 @@ export class Agent {
       ...{ allowed, apiAt, pageAt, listeners, bootId, tlsInfo, notice, faults },
       ...this.#networks.describe(),
       ...this.#data.describe(),
+      backupsEvictedAt: this.#tunnels?.holder?.evictedAt,
       shortcomings: this.#shortcomings?.lines ?? [],
     });
     this.#session.client.setDescription(description);
@@ -198,7 +199,7 @@ export class Agent {
         findReadyCheck,
       },
       { ...this.#logKeeper?.calls, ...this.#images.calls, ...createProxyCallHandlers(() => this.#networks.proxy) },
-      () => this.#data.handleVolumeRemoved(),
+      { onVolumeRemoved: () => this.#data.handleVolumeRemoved(), onEviction: () => this.sendDescription() },
     );
   }
 

@@ -58,6 +58,8 @@ export interface LocalNodeInfo {
    * Which services have run on this node with which writable volumes and host folders, and so may have left data here.
    */
   writeRecords?: readonly WriteRecord[];
+  /** When this node has last removed backups by itself. */
+  backupsEvictedAt?: string | undefined;
 }
 
 /**
@@ -108,6 +110,7 @@ export function describeNode(info: EngineInfo, local: LocalNodeInfo): NodeDescri
     data_path_mtu: local.dataPathMtu ?? 0,
     paths: local.paths ?? null,
     write_records: [...(local.writeRecords ?? [])],
+    backups_evicted_at: local.backupsEvictedAt ?? '',
   });
 }
 

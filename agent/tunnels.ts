@@ -7,6 +7,7 @@ import type { TaskRuntime } from './backups/deps.js';
 import type { DirectoryProbe } from './directories/directory-probe.js';
 import type { FreezeService } from './freeze/service.js';
 import type { RemovalCleaner } from './holder/removal.js';
+import type { HolderService } from './holder/service.js';
 import type { TaskProjectMounts } from './project/project-mounts.js';
 import type { ChownClone } from './volumes/clone-owner.js';
 import type { NodeCallHandlers } from './server/calls.js';
@@ -37,22 +38,24 @@ export interface AgentTunnels {
   readonly keptVolumes: TaskVolumeRetainer | undefined;
   /** Keeps the private copies of the backup method `freeze`. */
   readonly freezes: Pick<FreezeService, 'removeCopies'> | undefined;
+  readonly holder: Pick<HolderService, 'evictedAt'> | undefined;
   readonly removalCleaner?: RemovalCleaner;
   close(): void;
 }
+
+type TunnelEvents = Pick<NodeTunnelsOptions, 'onVolumeRemoved' | 'onEviction'>;
 
 /** `calls` are the RPC handlers that the agent itself provides. */
 export type CreateTunnels = (
   containers: Pick<NodeTunnelsOptions, 'isTaskContainer' | 'findLogRedaction'>,
   host: TaskRuntime,
   calls: Partial<NodeCallHandlers>,
-  onVolumeRemoved: () => Promise<void>,
+  events: TunnelEvents,
 ) => AgentTunnels;
 
 /** The real tunnels, over TLS and to a real engine. */
 export function createNodeTunnelsFactory(
-  options: Omit<NodeTunnelsOptions, 'isTaskContainer' | 'findLogRedaction' | 'host' | 'calls' | 'onVolumeRemoved'>,
+  options: Omit<NodeTunnelsOptions, 'isTaskContainer' | 'findLogRedaction' | 'host' | 'calls' | keyof TunnelEvents>,
 ): CreateTunnels {
-  return (containers, host, calls, onVolumeRemoved) =>
-    new NodeTunnels({ ...options, ...containers, host, calls, onVolumeRemoved });
+  return (containers, host, calls, events) => new NodeTunnels({ ...options, ...containers, ...events, host, calls });
 }

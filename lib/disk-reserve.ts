@@ -8,7 +8,7 @@ import { swarmError } from './errors.js';
 import { formatBytes } from './format.js';
 import { limits } from './limits.js';
 
-const computeReserve = (size: number): number =>
+export const computeReserve = (size: number): number =>
   Math.min(limits.disk_reserve_share * size, limits.disk_free_advised_bytes);
 
 /** Returns how many bytes a copy may take. */

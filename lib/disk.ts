@@ -8,11 +8,30 @@ export interface DiskSpace {
   free: number;
 }
 
-/** Returns the total and free bytes of the disk that contains `folder`, or would contain it. */
-export function readDiskSpace(folder: string): DiskSpace {
-  const { blocks, bavail, bsize } = statfsSync(findExistingAncestor(folder));
-  return { size: blocks * bsize, free: bavail * bsize };
+/** A write fails when a disk has run out of either. */
+export const DISK_RESOURCES = ['bytes', 'inodes'] as const;
+export type DiskResource = (typeof DISK_RESOURCES)[number];
+export type DiskUse = Record<DiskResource, number>;
+export type DiskCapacity = Record<DiskResource, DiskSpace>;
+
+export const mapDiskResources = <Value>(map: (resource: DiskResource) => Value): Record<DiskResource, Value> => ({
+  bytes: map('bytes'),
+  inodes: map('inodes'),
+});
+
+/** Of a file system that creates inodes as it needs them, such as Btrfs. It reports none. */
+export const UNLIMITED_INODES: DiskSpace = { size: Number.MAX_SAFE_INTEGER, free: Number.MAX_SAFE_INTEGER };
+
+/** Returns the capacity of the disk that contains `folder`, or would contain it. */
+export function readDiskCapacity(folder: string): DiskCapacity {
+  const { blocks, bavail, bsize, files, ffree } = statfsSync(findExistingAncestor(folder));
+  return {
+    bytes: { size: blocks * bsize, free: bavail * bsize },
+    inodes: files === 0 ? UNLIMITED_INODES : { size: files, free: ffree },
+  };
 }
+
+export const readDiskSpace = (folder: string): DiskSpace => readDiskCapacity(folder).bytes;
 
 /** Whether the file system of `folder` is read-only. The kernel remounts it read-only after errors on the disk. */
 export function isReadOnly(folder: string): boolean {

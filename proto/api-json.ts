@@ -180,6 +180,7 @@ const NEVER_SHOWN = new Set([
   'accept_older_data',
   'consents',
   'write_records',
+  'backups_evicted_at',
   'oom_killed_at',
   'host_reachable',
   'presence',

@@ -64,7 +64,7 @@ function setUp(t: TestContext) {
     const { engine_disk } = (await contents.read([], { engine: root, state: root })).host;
     return (engine_disk?.fillers ?? []).map((one) => describeFillers([one]));
   };
-  return { root, engine, asked, fillersAt };
+  return { root, engine, asked, fillersAt, write };
 }
 
 test('contents: all that fills a full disk is named, the largest first', async (t) => {
@@ -76,6 +76,15 @@ test('contents: all that fills a full disk is named, the largest first', async (
     'kept logs (60 KiB)',
     'the logs of standalone containers (40 KiB)',
   ]);
+});
+
+test('contents: the folders of backups are named', async (t) => {
+  const { root, write, fillersAt } = setUp(t);
+  write('swarm-backups/a', { pack: 90 });
+  for (const name of ['a', 'b']) write(`volumes/${name}/swarm-freeze`, { file: 30 });
+  const text = (await fillersAt(1000)).join('; ').replaceAll(root, '');
+  assert.match(text, /default backups in \/swarm-backups \(\d+ KiB\)/);
+  assert.match(text, /private copies for backups in \/volumes\/\*\/swarm-freeze \([67]\d KiB\)/);
 });
 
 test('contents: a disk with room tells only of large logs without a limit, and is seldom measured', async (t) => {

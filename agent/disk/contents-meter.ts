@@ -20,6 +20,7 @@ import { isNearlyFull } from '../../model/usage/disks.js';
 import type { DiskFill } from '../../proto/gen/swarm/v1/DiskFill.js';
 import type { DiskFiller } from '../../proto/gen/swarm/v1/DiskFiller.js';
 import type { MeteredFolders, UsageMeter, MeterReading, MeteredContainer } from '../usage/meter.js';
+import { measureBackupFolders } from './backup-folders.js';
 import {
   sumBytes,
   toEngineFillers,
@@ -106,7 +107,8 @@ export class DiskContentsMeter implements UsageMeter {
     }
     const measureUsage = async () => {
       this.#usedAtLastMeasurement = disk.used;
-      return toEngineFillers(await this.#options.engine.get<DiskUsageResponse>('/system/df'));
+      const usage = await this.#options.engine.get<DiskUsageResponse>('/system/df');
+      return [...toEngineFillers(usage), ...(await measureBackupFolders(engineDataFolder))];
     };
     /** Whether the used space has changed by less than 1% of the disk since the last measurement. */
     const isUnchanged =

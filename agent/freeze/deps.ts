@@ -3,14 +3,14 @@ import type { KeyedMutex } from '../../lib/keyed-mutex.js';
 import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
 import type { ReadyCheck } from '../../proto/types.js';
-import type { DiskBudget } from '../holder/budget.js';
+import type { HolderService } from '../holder/service.js';
 import type { VolumeGuard } from '../volumes/volume-guard.js';
 import type { PrivateCopy } from './private-copy.js';
 
 export interface FreezeServiceOptions {
   volumeGuard: VolumeGuard;
   findReadyCheck: (containerId: string) => ReadyCheck | undefined;
-  openBudget: () => Promise<DiskBudget>;
+  holder: Pick<HolderService, 'openBudget' | 'watchDisks'>;
   clock: Clock;
   random: Random;
   log: Log;

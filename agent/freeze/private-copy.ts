@@ -10,14 +10,14 @@ import { basename, dirname, join } from 'node:path';
 import type { EngineVolume } from '../../engine/archives/volume-folder.js';
 import { must } from '../../lib/assert.js';
 import type { Clock, Millis } from '../../lib/clock.js';
-import { withDiskReserve, type DiskShortage } from '../../lib/disk-reserve.js';
-import { readDiskSpace } from '../../lib/disk.js';
+import { computeReserve, withDiskReserve, type DiskShortage } from '../../lib/disk-reserve.js';
+import { DISK_RESOURCES, mapDiskResources, readDiskCapacity, readDiskSpace, type DiskUse } from '../../lib/disk.js';
 import { swarmError } from '../../lib/errors.js';
 import { formatBytes } from '../../lib/format.js';
 import { generateId } from '../../lib/id.js';
 import type { Random } from '../../lib/random.js';
 import type { PrivateCopySize } from '../../model/volume/calls/freeze.js';
-import type { DiskBudget } from '../holder/budget.js';
+import { formatDiskAmount, type DiskBudget } from '../holder/budget.js';
 import type { TreePath } from '../volumes/tree.js';
 import { removePaths, writePaths, type PassFolders } from './copy-files.js';
 import { COPIES_FOLDER, getCopiesFolder, removeCopiesFolder } from './copy-folder.js';
@@ -74,8 +74,8 @@ export class PrivateCopy {
   frozen: FrozenState | undefined;
   /** Set while the copy is for the built-in target. */
   budget: DiskBudget | undefined;
-  /** Its size after the last pass. */
-  bytes = 0;
+  /** What it takes after the last pass. */
+  use: DiskUse = { bytes: 0, inodes: 0 };
   /** From the last live pass. */
   estimate: FreezeEstimate = { duration: 0, cause: '' };
 
@@ -164,7 +164,7 @@ export class CopyUpdater {
     return sumBytes(listing.values().filter((entry) => getChangeTime(entry) >= since));
   }
 
-  /** If it is aborted, the next pass continues the work. Throws FREEZE_NO_SPACE, FREEZE_OVER_BUDGET, FREEZE_COPY_FAILED. */
+  /** If it is aborted, the next pass continues the work. Throws FREEZE_COPY_FAILED, or that it does not fit. */
   async apply({ listing, plan, openFiles }: CopyPass, options: PassOptions): Promise<void> {
     const { copy } = this;
     const { record, frozen } = copy;
@@ -180,7 +180,7 @@ export class CopyUpdater {
     const entries = [...written, ...plan.compared].map((path) => ({ path, entry: must(listing.get(path), path) }));
     for (const path of written) if (record.has(path)) copy.updatedPaths.add(path);
     for (const { path, entry } of entries) record.set(path, { entry, state: 'incomplete' });
-    const differingCount = await this.#withinBudget(sumBytes(listing.values()), () =>
+    const differingCount = await this.#withinBudget({ bytes: sumBytes(listing.values()), inodes: listing.size }, () =>
       this.#withDiskReserve({ listing, growth }, options.signal, (signal) =>
         writePaths(plan, this.#folders, { ...options, signal }),
       ),
@@ -220,18 +220,36 @@ export class CopyUpdater {
     return listTree({ ...options, cwd: this.#folders[side] }, this.copy.source?.file);
   }
 
-  /** Runs `work`, after which the copy has `bytes`. */
-  async #withinBudget<Result>(bytes: number, work: () => Promise<Result>): Promise<Result> {
+  /** Runs `work`, after which the copy takes `use`. */
+  async #withinBudget<Result>(use: DiskUse, work: () => Promise<Result>): Promise<Result> {
     const { copy } = this;
-    const growth = Math.max(0, bytes - copy.bytes);
-    const room = copy.budget?.measure(copy.path).roomBytes ?? Infinity;
-    if (growth > room) {
-      const sizes = { needed: formatBytes(bytes), room: formatBytes(copy.bytes + room) };
-      throw swarmError('FREEZE_OVER_BUDGET', { name: copy.volume.Name, ...sizes });
-    }
+    const growth = mapDiskResources((resource) => Math.max(0, use[resource] - copy.use[resource]));
+    this.#checkRoom(use, growth);
     // Also after an abort, since a part of the files has been written.
-    const write = (): Promise<Result> => work().finally(() => (copy.bytes = bytes));
+    const write = (): Promise<Result> => work().finally(() => (copy.use = use));
     return copy.budget ? copy.budget.withClaim(growth, write) : write();
+  }
+
+  /** Each error has the advice that helps: a larger disk, more free space, or fewer other backups. */
+  #checkRoom(use: DiskUse, growth: DiskUse): void {
+    const { budget, path, volume, use: present } = this.copy;
+    // The reserve of bytes is watched while the files are written.
+    const { size, free } = readDiskCapacity(path).inodes;
+    const spareInodes = present.inodes + Math.max(0, Math.floor(free - computeReserve(size)));
+    for (const resource of DISK_RESOURCES) {
+      const spare = resource === 'inodes' ? spareInodes : Infinity;
+      const {
+        share = Infinity,
+        limit = spare,
+        room = spare - present[resource],
+      } = budget?.measure(path)[resource] ?? {};
+      if (growth[resource] <= room) continue;
+      const format = (amount: number): string => formatDiskAmount(amount, resource);
+      const fields = { name: volume.Name, needed: format(use[resource]) };
+      if (use[resource] > share) throw swarmError('FREEZE_OVER_SHARE', { ...fields, share: format(share) });
+      if (use[resource] > limit) throw swarmError('FREEZE_NO_SPACE', { ...fields, spare: format(limit) });
+      throw swarmError('FREEZE_OVER_BUDGET', { ...fields, room: format(present[resource] + room) });
+    }
   }
 
   #withDiskReserve<Result>(

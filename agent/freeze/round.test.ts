@@ -7,10 +7,8 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmdirSync, rmSync, wr
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import test, { type TestContext } from 'node:test';
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import { must } from '../../lib/assert.js';
 import { SECOND, SystemClock } from '../../lib/clock.js';
-import { limits } from '../../lib/limits.js';
 import { silentLog } from '../../lib/log.js';
 import { SystemRandom } from '../../lib/random.js';
 import { FREEZE_SIGNALS } from '../../model/volume/calls/freeze.js';
@@ -73,12 +71,10 @@ function setUp(t: TestContext, readyCheck?: ReadyCheck) {
   };
   const volumeGuard = { engine, check: () => Promise.resolve() } as unknown as VolumeGuard;
   const findReadyCheck = () => readyCheck;
-  const holder = new TestHolder(t, 10 * MIB);
+  const holder = new TestHolder(t, 10 * MIB, clock);
   const basics = { clock, random: new SystemRandom(), log: silentLog };
-  const openBudget = () => holder.service.openBudget();
-  const service = new FreezeService({ ...basics, volumeGuard, findReadyCheck, openBudget });
-  t.after(() => service.close());
-  holder.listPrivateCopies = () => service.listBudgetedCopies();
+  const service = new FreezeService({ ...basics, volumeGuard, findReadyCheck, holder: holder.service });
+  holder.listPrivateCopies = () => service.listCopies();
   const [volume, context] = [{ name: 'data', mark: '', isBudgeted: false }, { signal: t.signal } as NodeCallContext];
   return {
     data,
@@ -166,7 +162,8 @@ test(
   "freeze: a round that takes too long names its largest changing file, and knows MySQL's log",
   { skip },
   async (t) => {
-    const { data, refresh, freezeWith } = setUp(t);
+    const { data, holder, refresh, freezeWith } = setUp(t);
+    holder.disk.size = 100 * MIB;
     const runOvertime = async (sizes: Record<string, number>): Promise<unknown> => {
       await refresh();
       for (const [name, size] of Object.entries(sizes)) writeFileSync(join(data, name), Buffer.alloc(size, 1));
@@ -201,24 +198,52 @@ test('freeze: only a copy for the built-in target keeps to the budget of a fifth
   const { data, volume, refresh } = setUp(t);
   writeFileSync(join(data, 'large'), Buffer.alloc(2 * MIB, 1));
   volume.isBudgeted = true;
-  await assert.rejects(refresh(), { code: 'FREEZE_OVER_BUDGET' });
+  await assert.rejects(refresh(), { code: 'FREEZE_OVER_SHARE', message: /even if the rest is free\. Give the stack/ });
   assert.equal(existsSync(join(data, '../swarm-freeze')), false);
   volume.isBudgeted = false;
   await refresh();
 });
 
-test('freeze: such a copy is removed when other data fills the disk', { skip }, async (t) => {
-  const { data, volume, holder, service, refresh } = setUp(t);
+test(
+  'freeze: a copy keeps to the budget of inodes, and is told to make room only if that helps',
+  { skip },
+  async (t) => {
+    const { data, volume, holder, refresh } = setUp(t);
+    for (let index = 0; index < 100; index++) writeFileSync(join(data, `empty-${index}`), '');
+    volume.isBudgeted = true;
+    holder.disk.inodes = 500;
+    await assert.rejects(refresh(), { code: 'FREEZE_OVER_SHARE', message: /needs 10\d inodes, .* only 90 inodes/ });
+    Object.assign(holder.disk, { inodes: 1000, otherInodes: 800 });
+    await assert.rejects(refresh(), { code: 'FREEZE_NO_SPACE', message: /only \d\d inodes\. Make room/ });
+    holder.disk.otherInodes = 0;
+    await refresh();
+  },
+);
+
+test('freeze: any copy is removed when other data fills the disk, even during a round', { skip }, async (t) => {
+  const { data, volume, holder, service, refresh, freezeWith, write } = setUp(t);
   writeFileSync(join(data, 'large'), Buffer.alloc(MIB, 1));
+  const setOtherData = async (mib: number): Promise<number> => {
+    holder.disk.other = mib * MIB;
+    await holder.service.calls['holder-measure']({}, {} as NodeCallContext);
+    return service.listCopies().length;
+  };
   volume.isBudgeted = true;
-  clock.timers.clear();
   await refresh();
-  holder.disk.other = 7 * MIB;
-  await service.shrinkToBudget();
-  assert.equal(service.listBudgetedCopies().length, 1);
-  while (!clock.timers.has(limits.held_disk_check_ms)) await nextTurn();
-  holder.disk.other = 8 * MIB;
-  clock.timers.get(limits.held_disk_check_ms)?.();
-  while (existsSync(join(data, '../swarm-freeze'))) await nextTurn();
-  assert.deepEqual(service.listBudgetedCopies(), []);
+  assert.deepEqual([await setOtherData(7), await setOtherData(8)], [1, 0]);
+  assert.equal(existsSync(join(data, '../swarm-freeze')), false);
+
+  volume.isBudgeted = false;
+  await refresh();
+  assert.equal(await setOtherData(8), 1);
+  let eviction: Promise<number> | undefined;
+  const interfere = (): void => {
+    const [copy] = service.listCopies();
+    eviction = copy?.remove().then(() => service.listCopies().length);
+  };
+  await assert.rejects(freezeWith(interfere), { code: 'FREEZE_NO_SPACE' });
+  assert.equal(await eviction, 0);
+  await write('a');
+  await refresh();
+  assert.equal(await setOtherData(8.6), 0);
 });

@@ -223,7 +223,7 @@ async function withRound<Result>(
     );
     return await withUpdaters(deps, found, async (updaters) => {
       for (const [index, { copy }] of updaters.entries())
-        copy.budget = volumes[index]?.isBudgeted ? await deps.openBudget() : undefined;
+        copy.budget = volumes[index]?.isBudgeted ? await deps.holder.openBudget() : undefined;
       return work({ deps, names, updaters, writers, freezers, maxFreeze, signal });
     });
   } catch (cause) {
@@ -254,6 +254,7 @@ async function listSettledWriters(
 const COPY_ENDING_CODES = [
   'FREEZE_NO_SPACE',
   'FREEZE_OVER_BUDGET',
+  'FREEZE_OVER_SHARE',
   'FREEZE_TOO_LARGE',
   'FREEZE_UNSUPPORTED',
   'FREEZE_COPY_FAILED',

@@ -1,13 +1,13 @@
 /** The entry point of the backup method `freeze` on a node. The rest is imported when a volume uses the method. */
 import type { EngineVolume } from '../../engine/archives/volume-folder.js';
-import { BackgroundWorker, type NextRun } from '../../lib/background-worker.js';
 import { getErrorMessage, swarmError } from '../../lib/errors.js';
+import { formatBytes } from '../../lib/format.js';
 import { KeyedMutex } from '../../lib/keyed-mutex.js';
-import { limits } from '../../lib/limits.js';
 import type { FreezeCalls, FreezeVolume } from '../../model/volume/calls/freeze.js';
-import type { BudgetedFolder } from '../holder/budget.js';
+import { VolumeCallError } from '../../model/volume/calls/volume-error.js';
+import type { EvictableCopy } from '../holder/evictor.js';
 import { findStandInPath } from '../host-folders/stand-in.js';
-import type { NodeCallHandlers } from '../server/calls.js';
+import type { NodeCallContext, NodeCallHandlers } from '../server/calls.js';
 import { hasCopiesFolder, removeCopiesFolder } from './copy-folder.js';
 import type { FreezeDeps, FreezeServiceOptions } from './deps.js';
 import type { PrivateCopy } from './private-copy.js';
@@ -15,28 +15,27 @@ import type { PrivateCopy } from './private-copy.js';
 export class FreezeService {
   readonly #deps: FreezeDeps;
   readonly #volumeMutex = new KeyedMutex();
-  /** Runs only while there are copies for the built-in target. */
-  readonly #diskWatcher: BackgroundWorker;
+  /** The rounds that run or wait, with the names of their volumes. */
+  readonly #rounds = new Map<AbortController, string[]>();
 
-  constructor({ volumeGuard, findReadyCheck, openBudget, clock, random, log }: FreezeServiceOptions) {
+  constructor({ volumeGuard, findReadyCheck, holder, clock, random, log }: FreezeServiceOptions) {
     const state = { copies: new Map(), containerMutex: new KeyedMutex() };
-    this.#deps = { volumeGuard, findReadyCheck, openBudget, clock, random, log, ...state };
-    this.#diskWatcher = new BackgroundWorker({ clock, run: () => this.#watchDisks() }).start('idle');
+    this.#deps = { volumeGuard, findReadyCheck, holder, clock, random, log, ...state };
   }
 
   get calls(): NodeCallHandlers<keyof FreezeCalls> {
     return {
       'freeze-measure': (request, context) =>
-        this.#runRound([request.volume], async () =>
-          (await import('./round.js')).measureChanges(this.#deps, request, context),
+        this.#runRound([request.volume], context, async (round) =>
+          (await import('./round.js')).measureChanges(this.#deps, request, round),
         ),
       'freeze-refresh': (request, context) =>
-        this.#runRound([request.volume], async () =>
-          (await import('./round.js')).refreshCopy(this.#deps, request, context),
+        this.#runRound([request.volume], context, async (round) =>
+          (await import('./round.js')).refreshCopy(this.#deps, request, round),
         ),
       'freeze-copy': (request, context) =>
-        this.#runRound(request.volumes, async () =>
-          (await import('./round.js')).freezeCopies(this.#deps, request, context),
+        this.#runRound(request.volumes, context, async (round) =>
+          (await import('./round.js')).freezeCopies(this.#deps, request, round),
         ),
       'freeze-clean': ({ keep }) => this.removeCopies(keep).then(() => ({})),
     };
@@ -61,28 +60,15 @@ export class FreezeService {
         });
   }
 
-  listBudgetedCopies(): BudgetedFolder[] {
-    return this.#listBudgeted().map(({ path, bytes }) => ({ folder: path, bytes }));
-  }
-
-  /** Removes copies for the built-in target, the largest first, while their disk is over its budget. */
-  async shrinkToBudget(): Promise<void> {
-    const { copies, log } = this.#deps;
-    const isInExcess = (copy: PrivateCopy): boolean => (copy.budget?.measure(copy.path).excessBytes ?? 0) > 0;
-    for (const copy of this.#listBudgeted().sort((a, b) => b.bytes - a.bytes)) {
-      const { Name: name } = copy.volume;
-      if (!isInExcess(copy)) continue;
-      await this.#volumeMutex.run([name], async () => {
-        if (copies.get(name) !== copy || !isInExcess(copy)) return;
-        copies.delete(name);
-        log.warn({ volume: name }, 'the disk is filling, so a private copy for backups is removed');
-        await removeCopiesFolder(copy.volume);
-      });
-    }
-  }
-
-  close(): void {
-    void this.#diskWatcher.stop();
+  listCopies(): EvictableCopy[] {
+    return [...this.#deps.copies.values()]
+      .filter((copy) => copy.exists)
+      .map((copy) => ({
+        folder: copy.path,
+        ...copy.use,
+        isBudgeted: Boolean(copy.budget),
+        remove: () => this.#evict(copy),
+      }));
   }
 
   /**
@@ -109,18 +95,34 @@ export class FreezeService {
       });
   }
 
-  #runRound<Result>(volumes: readonly FreezeVolume[], work: () => Promise<Result>): Promise<Result> {
-    const names = volumes.map(({ name }) => name);
-    return this.#volumeMutex.run(names, work).finally(() => this.#diskWatcher.wake());
+  #runRound<Result>(
+    volumes: readonly FreezeVolume[],
+    context: NodeCallContext,
+    work: (context: NodeCallContext) => Promise<Result>,
+  ): Promise<Result> {
+    const [names, round] = [volumes.map(({ name }) => name), new AbortController()];
+    this.#rounds.set(round, names);
+    return this.#volumeMutex
+      .run(names, () => work({ ...context, signal: AbortSignal.any([context.signal, round.signal]) }))
+      .catch((error: unknown) => {
+        round.signal.throwIfAborted();
+        throw error;
+      })
+      .finally(() => {
+        this.#rounds.delete(round);
+        void this.#deps.holder.watchDisks();
+      });
   }
 
-  #listBudgeted(): PrivateCopy[] {
-    return [...this.#deps.copies.values()].filter((copy) => copy.budget && copy.exists);
-  }
-
-  async #watchDisks(): Promise<NextRun> {
-    await this.shrinkToBudget().catch((error: unknown) => this.#logFailure(error));
-    return this.#listBudgeted().length > 0 ? limits.held_disk_check_ms : 'idle';
+  /** A round may take minutes, which a filling disk does not have. */
+  #evict({ volume, use }: PrivateCopy): Promise<void> {
+    const { Name: name } = volume;
+    const error = swarmError('FREEZE_NO_SPACE', { name, needed: formatBytes(use.bytes), spare: formatBytes(0) });
+    for (const [round, names] of this.#rounds) if (names.includes(name)) round.abort(new VolumeCallError(name, error));
+    return this.#volumeMutex.run([name], () => {
+      this.#deps.copies.delete(name);
+      return removeCopiesFolder(volume);
+    });
   }
 
   #logFailure(error: unknown): void {

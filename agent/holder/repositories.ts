@@ -5,9 +5,10 @@
 import { createHash } from 'node:crypto';
 import { createWriteStream, existsSync } from 'node:fs';
 import { mkdir, open, readdir, rename, rm, stat } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { throttleBulk } from '../../lib/bulk-throttle.js';
+import { mapDiskResources, type DiskUse } from '../../lib/disk.js';
 import { swarmError } from '../../lib/errors.js';
 import { Mutex } from '../../lib/mutex.js';
 import { trackSpentBuffer } from '../../lib/spent-buffers.js';
@@ -31,12 +32,21 @@ export class ChecksumError extends Error {}
 const REPOSITORY_ID = /^[A-Za-z0-9]{1,64}$/;
 /** No repository can have this name. */
 const UPLOADS_FOLDER = '.uploads';
+/** The emptied folder of an evicted repository has this suffix, until the managers know of the eviction. */
+const EVICTED_SUFFIX = '.evicted';
 const BLOCK_BYTES = 4096;
 /** Small chunks from the network are written together. */
 const WRITE_BUFFER_BYTES = 2 ** 20;
 
 /** A file takes whole blocks, so many tiny ones must not count as nothing. */
 export const toDiskBytes = (size: number): number => Math.max(1, Math.ceil(size / BLOCK_BYTES)) * BLOCK_BYTES;
+
+const NOTHING: DiskUse = { bytes: 0, inodes: 0 };
+/** The few folders of a repository are left out. */
+const toDiskUse = (size: number | undefined): DiskUse =>
+  size === undefined ? NOTHING : { bytes: toDiskBytes(size), inodes: 1 };
+const add = (a: DiskUse, b: DiskUse): DiskUse => mapDiskResources((resource) => a[resource] + b[resource]);
+const subtract = (a: DiskUse, b: DiskUse): DiskUse => mapDiskResources((resource) => a[resource] - b[resource]);
 
 export function assertRepositoryId(id: string): void {
   if (!REPOSITORY_ID.test(id))
@@ -48,31 +58,32 @@ export const listRepositoryIds = async (root: string): Promise<string[]> =>
 
 export class HeldRepositories {
   readonly #root: string;
-  readonly #onChange: (bytes: number) => void;
-  readonly #bytesById = new Map<string, number>();
+  readonly #onChange: (growth: DiskUse) => void;
+  readonly #useById = new Map<string, DiskUse>();
   /** Also keeps slow syncs from occupying all threads of libuv, which the raft log needs too. */
   readonly #changes = new Mutex();
   #uploadCount = 0;
 
-  private constructor(root: string, onChange: (bytes: number) => void) {
+  private constructor(root: string, onChange: (growth: DiskUse) => void) {
     this.#root = root;
     this.#onChange = onChange;
   }
 
   /** Removes what a crash has left. Creates nothing. `onChange` gets the growth by each write or removal of a file. */
-  static async open(root: string, onChange: (bytes: number) => void): Promise<HeldRepositories> {
+  static async open(root: string, onChange: (growth: DiskUse) => void): Promise<HeldRepositories> {
     const repositories = new HeldRepositories(root, onChange);
     if (existsSync(join(root, UPLOADS_FOLDER))) await removeTree(join(root, UPLOADS_FOLDER));
+    for (const id of await repositories.listEvicted()) await repositories.#empty(id);
     await repositories.measure();
     return repositories;
   }
 
   get usage(): BudgetedFolder {
     const folder = existsSync(this.#root) ? this.#root : dirname(this.#root);
-    return { folder, bytes: this.#bytesById.values().reduce((sum, bytes) => sum + bytes, 0) };
+    return { folder, ...this.#useById.values().reduce(add, NOTHING) };
   }
-  getBytes(id: string): number {
-    return this.#bytesById.get(id) ?? 0;
+  findUse(id: string): DiskUse | undefined {
+    return this.#useById.get(id);
   }
   /** restic writes the config last, so a folder without one has no backup. */
   has(id: string): boolean {
@@ -84,10 +95,15 @@ export class HeldRepositories {
   }
 
   /** Reads the sizes from the disk, since an administrator may have removed files. */
-  async measure(): Promise<{ id: string; bytes: number }[]> {
+  async measure(): Promise<({ id: string } & DiskUse)[]> {
     const names = await listRepositoryIds(this.#root);
-    for (const id of new Set([...names, ...this.#bytesById.keys()])) await this.#changes.run(() => this.#measure(id));
-    return [...this.#bytesById].map(([id, bytes]) => ({ id, bytes }));
+    for (const id of new Set([...names, ...this.#useById.keys()])) await this.#changes.run(() => this.#measure(id));
+    return [...this.#useById].map(([id, use]) => ({ id, ...use }));
+  }
+
+  async listEvicted(): Promise<string[]> {
+    const names = (await listNames(this.#root)).filter((name) => name.endsWith(EVICTED_SUFFIX));
+    return names.map((name) => basename(name, EVICTED_SUFFIX)).filter((id) => REPOSITORY_ID.test(id));
   }
 
   async list(id: string, type: StoredFileType): Promise<ListedFile[]> {
@@ -122,7 +138,7 @@ export class HeldRepositories {
       if (existsSync(folder)) await removeTree(folder);
       for (const type of STORED_FILE_TYPES) await mkdir(join(folder, type), { recursive: true, mode: 0o700 });
       for (const path of [folder, this.#root, dirname(this.#root)]) await syncPath(path);
-      this.#bytesById.set(id, 0);
+      this.#useById.set(id, NOTHING);
     });
   }
 
@@ -146,7 +162,7 @@ export class HeldRepositories {
       const path = this.getPath(id, file);
       const { size } = await stat(path);
       await rm(path);
-      this.#recordChange(id, -toDiskBytes(size));
+      this.#recordChange(id, subtract(NOTHING, toDiskUse(size)));
       await syncPath(dirname(path));
     });
   }
@@ -156,9 +172,32 @@ export class HeldRepositories {
     if (this.has(id)) await this.delete(id, { type: 'config' });
     await this.#changes.run(async () => {
       await removeTree(join(this.#root, id));
-      this.#onChange(-this.getBytes(id));
-      this.#bytesById.delete(id);
+      await removeTree(this.#getEvictedPath(id));
+      this.#forget(id);
     });
+  }
+
+  /** Removes a repository, and leaves a trace. Waits for no sync and no other change, since the disk is filling. */
+  async evict(id: string): Promise<void> {
+    const folder = join(this.#root, id);
+    // The new name may need a block that the disk no longer has.
+    await rename(folder, this.#getEvictedPath(id)).catch(() => removeTree(folder));
+    await this.#empty(id);
+    this.#forget(id);
+  }
+
+  #getEvictedPath(id: string): string {
+    return join(this.#root, id + EVICTED_SUFFIX);
+  }
+
+  #empty(id: string): Promise<void> {
+    return removeTree(...['config', ...STORED_FILE_TYPES].map((name) => join(this.#getEvictedPath(id), name)));
+  }
+
+  #forget(id: string): void {
+    const use = this.#useById.get(id) ?? NOTHING;
+    this.#useById.delete(id);
+    this.#onChange(subtract(NOTHING, use));
   }
 
   async #commit(id: string, upload: string, path: string): Promise<void> {
@@ -167,21 +206,21 @@ export class HeldRepositories {
     if (await makeFolder(dirname(path))) await syncPath(dirname(dirname(path)));
     const [{ size }, replacedSize] = [await stat(upload), await findSize(path)];
     await rename(upload, path);
-    this.#recordChange(id, toDiskBytes(size) - (replacedSize === undefined ? 0 : toDiskBytes(replacedSize)));
+    this.#recordChange(id, subtract(toDiskUse(size), toDiskUse(replacedSize)));
     await syncPath(dirname(path));
   }
 
-  #recordChange(id: string, bytes: number): void {
-    this.#bytesById.set(id, Math.max(0, this.getBytes(id) + bytes));
-    this.#onChange(bytes);
+  #recordChange(id: string, growth: DiskUse): void {
+    this.#useById.set(id, add(this.#useById.get(id) ?? NOTHING, growth));
+    this.#onChange(growth);
   }
 
   async #measure(id: string): Promise<void> {
-    if (!existsSync(join(this.#root, id))) return void this.#bytesById.delete(id);
-    const configSize = await findSize(this.getPath(id, { type: 'config' }));
-    let bytes = configSize === undefined ? 0 : toDiskBytes(configSize);
-    for (const type of STORED_FILE_TYPES) for (const { size } of await this.list(id, type)) bytes += toDiskBytes(size);
-    this.#bytesById.set(id, bytes);
+    let use = toDiskUse(await findSize(this.getPath(id, { type: 'config' })));
+    for (const type of STORED_FILE_TYPES)
+      for (const { size } of await this.list(id, type)) use = add(use, toDiskUse(size));
+    if (existsSync(join(this.#root, id))) this.#useById.set(id, use);
+    else this.#useById.delete(id);
   }
 }
 

@@ -7,9 +7,10 @@ import { request, type IncomingMessage } from 'node:http';
 import { join } from 'node:path';
 import { duplexPair } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import test from 'node:test';
+import test, { type TestContext } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { RepositoryAccess } from '../../model/volume/calls/holder.js';
+import { HOUR, SimClock } from '../../lib/clock.js';
+import type { EvictableRepository, RepositoryAccess } from '../../model/volume/calls/holder.js';
 import type { NodeCallContext } from '../server/calls.js';
 import { TestHolder } from './testing/holder.js';
 
@@ -18,7 +19,9 @@ const KIB = 1024;
 const DISK = 10_000 * KIB;
 const hash = (content: Buffer): string => createHash('sha256').update(content).digest('hex');
 const context = {} as NodeCallContext;
-const measure = ({ service }: TestHolder) => service.calls['holder-measure']({}, context);
+const ONLY_B = { id: 'b', bytes: 4 * KIB, isNegligible: true };
+const measure = ({ service }: TestHolder, evictable: EvictableRepository[] = []) =>
+  service.calls['holder-measure']({ evictable }, context);
 
 async function open({ service }: TestHolder, id: string, access: RepositoryAccess = 'store') {
   const [grantId, ending, ready] = [randomUUID(), new AbortController(), Promise.withResolvers<void>()];
@@ -110,10 +113,13 @@ test('holder: what a power cut leaves is removed, and the sizes are those on the
   writeFileSync(join(holder.folder, 'b/keys', hash(Buffer.of())), 'the key of an interrupted init');
   holder.restart();
   assert.deepEqual(await (await create(holder, 'b')).list('keys'), []);
-  assert.equal((await measure(holder)).budget.repositoryBytes, 108 * KIB);
+  assert.equal(
+    (await measure(holder)).repositories.reduce((sum, { bytes }) => sum + bytes, 0),
+    108 * KIB,
+  );
   assert.equal(holder.countBytes(), 108 * KIB);
   rmSync(join(holder.folder, 'a'), { recursive: true });
-  assert.deepEqual((await measure(holder)).repositories, [{ id: 'b', bytes: 4 * KIB }]);
+  assert.deepEqual((await measure(holder)).repositories, [ONLY_B]);
 });
 
 test('holder: all calls of a repository see a lock, until its own call ends', async (t) => {
@@ -132,12 +138,17 @@ test('holder: all calls of a repository see a lock, until its own call ends', as
 test('holder: repositories and private copies share a fifth of the disk, also in concurrent writes', async (t) => {
   const holder = new TestHolder(t, DISK);
   const [a, b] = [await create(holder, 'a'), await create(holder, 'b')];
-  holder.listPrivateCopies = () => [{ folder: holder.folder, bytes: 500 * KIB }];
+  holder.listPrivateCopies = () => [
+    { folder: holder.folder, bytes: 500 * KIB, inodes: 1, isBudgeted: true, remove: () => assert.fail() },
+  ];
   const results = await Promise.all([a, b, a, b].map(({ save }) => save('data', randomBytes(400 * KIB))));
   assert.deepEqual(results.map(({ status }) => status).sort(), [200, 200, 200, 507]);
-  assert.match(results.find(({ status }) => status === 507)?.reason ?? '', /backups may take only 1\.95 MiB/);
+  assert.match(
+    results.find(({ status }) => status === 507)?.reason ?? '',
+    /backups may take only 1\.76 MiB of its disk$/,
+  );
   const { budget } = await measure(holder);
-  assert.deepEqual([budget.limitBytes, budget.roomBytes, budget.excessBytes], [2000 * KIB, 92 * KIB, 0]);
+  assert.deepEqual([budget.roomBytes, budget.excessBytes], [92 * KIB, 0]);
   assert.equal(holder.countBytes(), 1208 * KIB);
 });
 
@@ -147,8 +158,8 @@ test('holder: on a disk that other data fills, backups are refused, and cleaning
   await backup.save('data', old);
   holder.disk.other = 8000 * KIB;
   const { budget } = await measure(holder);
-  assert.deepEqual([budget.limitBytes, budget.roomBytes, budget.excessBytes], [500 * KIB, 0, 500 * KIB]);
-  assert.equal((await backup.save('data', Buffer.from('x'))).status, 507);
+  assert.deepEqual([budget.roomBytes, budget.excessBytes], [0, 500 * KIB]);
+  assert.match((await backup.save('data', Buffer.from('x'))).reason ?? '', /until you free space there$/);
   assert.equal((await (await open(holder, 'b')).send('POST', '/?create=true')).status, 507);
   const { save, send } = await open(holder, 'a', 'clean');
   const saveAll = async (type: string, ...sizes: number[]) => {
@@ -171,7 +182,7 @@ test('holder: a removed repository is gone, and a running call cannot bring it b
   await assert.rejects(send('POST', '/?create=true'));
   assert.equal((await (await open(holder, 'a')).save('data', randomBytes(KIB))).status, 404);
   assert.equal(existsSync(join(holder.folder, 'a')), false);
-  assert.deepEqual((await measure(holder)).repositories, [{ id: 'b', bytes: 4 * KIB }]);
+  assert.deepEqual((await measure(holder)).repositories, [ONLY_B]);
 });
 
 test("holder: a repository's digest stays while its files do", async (t) => {
@@ -184,4 +195,78 @@ test("holder: a repository's digest stays while its files do", async (t) => {
   assert.equal(await readDigest(), digest);
   await send('DELETE', `/index/${hash(content)}`);
   assert.notEqual(await readDigest(), digest);
+});
+
+test('holder: files count against a fifth of the inodes', async (t) => {
+  const holder = new TestHolder(t, DISK);
+  holder.disk.inodes = 50;
+  const { save } = await create(holder, 'a');
+  while ((await save('data', randomBytes(1))).status === 200);
+  assert.equal(holder.listFiles().length, 9);
+  assert.match((await save('data', randomBytes(1))).reason ?? '', /only 9 inodes/);
+  assert.equal((await measure(holder)).budget.roomBytes, 0);
+});
+
+/** Each repository has a file of the given KiB. The leader lets all go, apart from "only". */
+async function openWithBackups(t: TestContext, sizes: Record<string, number>, { isDataLocal = false } = {}) {
+  const clock = new SimClock();
+  const holder = new TestHolder(t, DISK, clock);
+  for (const [id, size] of Object.entries(sizes)) {
+    const { save, end } = await create(holder, id);
+    await save('data', randomBytes(size * KIB));
+    await end();
+  }
+  const ids = Object.keys(sizes);
+  await measure(
+    holder,
+    ids.filter((id) => id !== 'only').map((id) => ({ id, isNeeded: id !== 'old', isDataLocal })),
+  );
+  const listHeld = (): string[] => ids.filter((id) => existsSync(join(holder.folder, id)));
+  /** Other data takes all but this share of the disk. */
+  const leaveFree = async (share: number): Promise<string[]> => {
+    holder.disk.other = (1 - share) * DISK - holder.countBytes();
+    await holder.service.watchDisks();
+    return listHeld();
+  };
+  return { clock, holder, listHeld, leaveFree };
+}
+
+test('holder: backups stay at 93%, and close to full they go one by one, while that helps', async (t) => {
+  const { holder, leaveFree } = await openWithBackups(t, { tiny: 20, old: 100, small: 200, large: 600, only: 700 });
+  assert.deepEqual(await leaveFree(0.07), ['tiny', 'old', 'small', 'large', 'only']);
+  assert.deepEqual(await leaveFree(0.045), ['tiny', 'small', 'large', 'only']);
+  assert.deepEqual(await leaveFree(0.02), ['tiny', 'small', 'only']);
+  assert.deepEqual(await leaveFree(0), ['tiny', 'only']);
+
+  holder.restart();
+  assert.deepEqual((await measure(holder)).evicted?.sort(), ['large', 'old', 'small']);
+  assert.notEqual(holder.service.evictedAt, '');
+  await holder.service.calls['holder-remove']({ id: 'large' }, context);
+  assert.deepEqual((await measure(holder)).evicted?.sort(), ['old', 'small']);
+});
+
+test('holder: it notices a full disk by itself', async (t) => {
+  const { clock, holder, listHeld } = await openWithBackups(t, { large: 600 });
+  const evicted = new Promise<void>((resolve) => (holder.onEviction = resolve));
+  holder.disk.other = DISK - holder.countBytes();
+  await clock.advance(100);
+  await evicted;
+  assert.deepEqual([listHeld(), holder.countBytes()], [[], 0]);
+});
+
+test('holder: long without a leader, it gives up only the backups of its own data', async (t) => {
+  for (const isDataLocal of [false, true]) {
+    const { clock, holder, leaveFree } = await openWithBackups(t, { large: 600 }, { isDataLocal });
+    t.mock.method(clock, 'monotonic', () => clock.now() + HOUR);
+    if (isDataLocal) holder.restart();
+    assert.deepEqual(await leaveFree(0), isDataLocal ? [] : ['large']);
+  }
+});
+
+test('holder: a repository stays while a restore reads it', async (t) => {
+  const { holder, leaveFree } = await openWithBackups(t, { large: 600 });
+  const { end } = await open(holder, 'large', 'read');
+  assert.deepEqual(await leaveFree(0), ['large']);
+  await end();
+  assert.deepEqual(await leaveFree(0), []);
 });

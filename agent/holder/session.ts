@@ -12,12 +12,11 @@ import type { Duplex } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { throttleBulk } from '../../lib/bulk-throttle.js';
-import { isDiskFull } from '../../lib/disk.js';
+import { DISK_RESOURCES, isDiskFull, type DiskUse } from '../../lib/disk.js';
 import { getErrorMessage } from '../../lib/errors.js';
-import { formatBytes } from '../../lib/format.js';
 import { limits } from '../../lib/limits.js';
 import type { RepositoryAccess } from '../../model/volume/calls/holder.js';
-import type { DiskBudget, WritePurpose } from './budget.js';
+import { formatDiskAmount, type DiskBudget, type WritePurpose } from './budget.js';
 import {
   ChecksumError,
   hasErrno,
@@ -62,6 +61,7 @@ class HttpError extends Error {
 
 export class RepositorySession {
   readonly id: string;
+  readonly access: RepositoryAccess;
   readonly locks = new Map<string, Buffer>();
   readonly #options: SessionOptions;
   readonly #server = createServer({ requestTimeout: 0, keepAliveTimeout: 0 });
@@ -71,6 +71,7 @@ export class RepositorySession {
 
   constructor(options: SessionOptions) {
     this.id = options.id;
+    this.access = options.access;
     this.#options = options;
     this.#server.on('request', (request, response) => {
       // restic sends one request at a time on each connection. Each pipelined one would hold a file open.
@@ -105,11 +106,11 @@ export class RepositorySession {
     if (!isRead && method !== 'POST' && method !== 'DELETE') throw new HttpError(405);
     if (!isRead && access === 'read') throw new HttpError(403, 'this call may only read');
     if (method === 'POST' && url === '/?create=true') {
-      this.#checkRoom('backup', 1);
+      this.#checkRoom('backup', { bytes: 1, inodes: 1 });
       await repositories.create(id);
     } else if (method === 'GET' && url === ROOM_PATH) {
-      const roomBytes = budget.computeRoom(this.#choosePurpose('data'));
-      return sendJson(response, { repositoryBytes: repositories.getBytes(id), roomBytes });
+      const roomBytes = budget.computeRoom(this.#choosePurpose('data')).bytes;
+      return sendJson(response, { repositoryBytes: repositories.findUse(id)?.bytes ?? 0, roomBytes });
     } else if (method === 'GET' && url === DIGEST_PATH) response.write(await repositories.computeDigest(id));
     else if (url === '/config') await this.#handleFile({ type: 'config' }, request, response);
     else await this.#handleByType(request, response);
@@ -139,9 +140,9 @@ export class RepositorySession {
       return pipeline(throttleBulk(createReadStream(path, { ...range, highWaterMark: READ_BUFFER_BYTES })), response);
     }
     if (file.type === 'config' && repositories.has(id)) throw new HttpError(403, 'the repository exists');
-    const bytes = toDiskBytes(readContentLength(request));
-    this.#checkRoom(this.#choosePurpose(file.type), bytes);
-    await budget.withClaim(bytes, () => repositories.write(id, file, request.iterator({ destroyOnReturn: false })));
+    const use = { bytes: toDiskBytes(readContentLength(request)), inodes: 1 };
+    this.#checkRoom(this.#choosePurpose(file.type), use);
+    await budget.withClaim(use, () => repositories.write(id, file, request.iterator({ destroyOnReturn: false })));
   }
 
   async #handleLock(name: string, request: IncomingMessage, response: ServerResponse): Promise<void> {
@@ -168,10 +169,14 @@ export class RepositorySession {
     return this.#options.access === 'clean' ? 'repack' : 'backup';
   }
 
-  #checkRoom(purpose: WritePurpose, bytes: number): void {
+  #checkRoom(purpose: WritePurpose, use: DiskUse): void {
     const { budget } = this.#options;
-    if (bytes <= budget.computeRoom(purpose)) return;
-    throw new HttpError(507, `backups may take only ${formatBytes(budget.measure().limitBytes)} of its disk`);
+    const room = budget.computeRoom(purpose);
+    const resource = DISK_RESOURCES.find((each) => use[each] > room[each]);
+    if (resource === undefined) return;
+    const { share, limit } = budget.measure()[resource];
+    const cause = limit < share ? ', until you free space there' : '';
+    throw new HttpError(507, `backups may take only ${formatDiskAmount(limit, resource)} of its disk${cause}`);
   }
 }
 

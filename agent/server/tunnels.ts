@@ -74,6 +74,8 @@ export interface NodeTunnelsOptions {
   calls: Partial<NodeCallHandlers>;
   /** Called before a manager learns that its request has removed a volume. */
   onVolumeRemoved: () => Promise<void>;
+  /** Called when the node has removed backups by itself. */
+  onEviction: () => void;
   /**
    * Returns the address at which this host reaches a manager. For the manager on this host, that may differ from the
    * address that other nodes use.
@@ -96,6 +98,7 @@ export class NodeTunnels {
   readonly chownClone: ChownClone;
   readonly directoryProbe: FileProbe;
   readonly freezes: FreezeService;
+  readonly holder: HolderService;
   readonly removalCleaner: RemovalCleaner;
   readonly #options: NodeTunnelsOptions;
   readonly #engine: EngineProxy;
@@ -138,15 +141,15 @@ export class NodeTunnels {
     this.#sender = new VolumeSender(volumeGuard, options.clock);
     const findFolder = async () => findHolderFolder((await options.host.engine.info()).rootDir, options.stateDir);
     const holder = new HolderService({
-      findFolder,
-      listPrivateCopies: () => this.freezes.listBudgetedCopies(),
-      shrinkPrivateCopies: () => this.freezes.shrinkToBudget(),
+      ...{ findFolder, onEviction: options.onEviction, clock, log },
+      listPrivateCopies: () => this.freezes.listCopies(),
     });
+    this.holder = holder;
     this.freezes = new FreezeService({
       ...options,
       ...options.host,
       volumeGuard,
-      openBudget: () => holder.openBudget(),
+      holder,
     });
     this.removalCleaner = new RemovalCleaner({ clean: () => this.freezes.removeCopies(), clock, log });
     const linkToHolder: LinkToHolder = ({ id, managerAddr }, stream) =>
@@ -227,6 +230,7 @@ export class NodeTunnels {
       mark: (...args) => volumeGuard.mark(...args),
       removeLeftovers: async () => {
         void this.keptVolumes.sweep(); // tasks need not wait for the sweep
+        void this.holder.watchDisks();
         await this.freezes.thawLeftovers();
         await volumeGuard.removeLeftovers();
         await this.#staging.removeLeftovers();
@@ -239,7 +243,7 @@ export class NodeTunnels {
     this.#server.close();
     this.projectMounts.close();
     this.keptVolumes.close();
-    this.freezes.close();
+    this.holder.close();
     this.#sender.close();
     this.#staging.close();
     this.#volumes.close();

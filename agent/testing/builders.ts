@@ -117,4 +117,5 @@ export const buildTunnels = (volumeWork: AgentTunnels['volumeWork']): AgentTunne
   chownClone: undefined,
   keptVolumes: undefined,
   freezes: undefined,
+  holder: undefined,
 });

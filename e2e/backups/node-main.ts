@@ -32,10 +32,11 @@ const staging = new StagingVolumeManager(volumeGuard, basics);
 const findReadyCheck = () => undefined;
 const holder: HolderService = new HolderService({
   findFolder: async () => findHolderFolder((await engine.info()).rootDir, '/var/lib/swarm'),
-  listPrivateCopies: () => freezes.listBudgetedCopies(),
-  shrinkPrivateCopies: () => freezes.shrinkToBudget(),
+  listPrivateCopies: () => freezes.listCopies(),
+  onEviction: () => undefined,
+  ...basics,
 });
-const freezes = new FreezeService({ ...basics, volumeGuard, findReadyCheck, openBudget: () => holder.openBudget() });
+const freezes = new FreezeService({ ...basics, volumeGuard, findReadyCheck, holder });
 const engine = new DockerEngine({ addr, clock });
 const backups = new BackupService({
   ...basics,

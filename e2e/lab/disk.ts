@@ -10,6 +10,8 @@ import { hostDir, labDir } from './state.js';
 export interface DiskOptions {
   /** A folder that `saveImageStore` has filled. Every engine begins with its images. */
   imageStore?: string | undefined;
+  /** As mkfs takes it. Images and the files of containers are not on the disk. */
+  size?: string;
 }
 
 /** The file is sparse. */
@@ -35,12 +37,16 @@ async function findProgram(name: string, path: string): Promise<string[]> {
 }
 const findXfsIo = (): Promise<string[]> => findProgram('xfsprogs', 'usr/sbin/xfs_io');
 
-export async function createDisk(lab: string, host: string, { imageStore }: DiskOptions): Promise<void> {
+export async function createDisk(
+  lab: string,
+  host: string,
+  { imageStore, size = DISK_SIZE }: DiskOptions,
+): Promise<void> {
   await findXfsIo(); // a power loss must not wait for a download
   const store = getImageStore(lab, host);
   for (const folder of [getSharedFolder(lab), store]) mkdirSync(folder, { recursive: true });
   const features = 'lazy_itable_init=1,lazy_journal_init=1,nodiscard';
-  await must(['mkfs.ext4', '-q', '-E', features, getDiskFile(lab, host), DISK_SIZE]);
+  await must(['mkfs.ext4', '-q', '-E', features, getDiskFile(lab, host), size]);
   if (imageStore === undefined) return;
   // Layers never change, so hard links will do.
   const link = statSync(imageStore).dev === statSync(store).dev ? ['--link'] : [];

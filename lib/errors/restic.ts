@@ -45,12 +45,16 @@ export const resticErrors = {
     'UNAVAILABLE',
   ),
   HOLDER_FULL: defineError(
-    'the backup does not fit on {node}: {detail}. Make room there, add a node, or give the stack a backup target',
+    'the backup does not fit on {node}: {detail}. Add a node with more room, or give the stack a backup target',
     'RESOURCE_EXHAUSTED',
   ),
   HOLDER_AWAY: defineError('cannot reach the backups on {node}: {detail}', 'UNAVAILABLE'),
   FREEZE_OVER_BUDGET: defineError(
-    'the private copy of {name} needs {needed}, but only {room} of its disk are left for backups. Make room there, or give the stack a backup target',
+    'the private copy of {name} needs {needed}, but other backups leave only {room} of its disk. Give the stack a backup target',
+    'RESOURCE_EXHAUSTED',
+  ),
+  FREEZE_OVER_SHARE: defineError(
+    'the private copy of {name} needs {needed}, but default backups may take only {share} of its disk, even if the rest is free. Give the stack a backup target, or the node a larger disk',
     'RESOURCE_EXHAUSTED',
   ),
   REPOSITORY_MISSING: defineError(

@@ -55,6 +55,11 @@ const FILLER_KINDS = {
         ? `. If "swarm volume ls" shows no service for it, and you do not need its data, use "swarm volume rm --force ${node}:${name}"`
         : ''),
   },
+  backups: {
+    name: ({ name }) => `default backups in ${name}`,
+    remedy: () => 'Add a node, or give the stacks a backup target, so that their backups go elsewhere',
+  },
+  private_copies: { name: ({ name }) => `the private copies for backups in ${name}` },
   task_files: {
     name: ({ name }) => `files that task ${name} has written into its container`,
     remedy: ({ name }) => `Use "swarm exec ${name} sh" to delete them, and give such files a volume`,

@@ -197,7 +197,7 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "Network": () => ({ id: "", version: null, created_at: "", updated_at: "", spec: null, state: null, pending_delete: false }),
   "NetworkState": () => ({ ipam: [], vni: 0, err: "" }),
   "HostSubnet": () => ({ subnet: "", device: "", kind: "routed" }),
-  "NodeDescription": () => ({ allowed: [], shortcomings: [], listeners: [], host_subnets: [], faults: [], write_records: [], hostname: "", platform: null, resources: null, engine: null, data_path_addr: "", tls_info: null, notice: "", wireguard_key: "", swarm_version: "", network_problem: "", encryption_problem: "", docker_api: "", feature_level: 0, emulation: null, page: "", proxy: null, boot_id: "", encryption: null, paths: null, data_path_mtu: 0 }),
+  "NodeDescription": () => ({ allowed: [], shortcomings: [], listeners: [], host_subnets: [], faults: [], write_records: [], hostname: "", platform: null, resources: null, engine: null, data_path_addr: "", tls_info: null, notice: "", wireguard_key: "", swarm_version: "", network_problem: "", encryption_problem: "", docker_api: "", feature_level: 0, emulation: null, page: "", proxy: null, boot_id: "", encryption: null, paths: null, data_path_mtu: 0, backups_evicted_at: "" }),
   "OwnListener": () => ({ flag: "", address: "", port: 0 }),
   "Emulation": () => ({ architectures: [] }),
   "TlsInfo": () => ({ roots: [], issuer: "" }),

@@ -33,7 +33,7 @@ test('a node that holds repositories', async (t) => {
     const { backup: first } = await node.backUp(repository, files, { create: true });
 
     await write('replaced', 90);
-    const message = /does not fit on h1: backups may take only 80 MiB of its disk/;
+    const message = /does not fit on h1: backups may take only 72 MiB of its disk/;
     await assert.rejects(node.store(repository, files), { code: 'HOLDER_FULL', message });
     assert.equal(await measureMib(), 1 + 3);
 

@@ -182,6 +182,7 @@ const descriptionRule = fields<NodeDescription>({
   wireguard_key: orEmpty(wireguardKey),
   swarm_version: shortName,
   boot_id: shortName,
+  backups_evicted_at: shortName,
   feature_level: anything,
   network_problem: statusText,
   encryption_problem: statusText,

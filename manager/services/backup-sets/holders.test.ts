@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test, { before } from 'node:test';
-import { DAY, HOUR, MINUTE } from '../../../lib/clock.js';
+import { DAY, HOUR, MINUTE, SECOND } from '../../../lib/clock.js';
 import { listFallbacks } from '../../../model/volume/fallbacks.js';
 import { makeNode } from '../../../proto/objects.js';
 import { NEVER } from '../../data/backups/testing/backup-world.js';
@@ -32,6 +32,7 @@ async function openWithLostData(): Promise<DefaultWorld> {
   world.nodes.limits.set('h2', 2e6);
   await world.turns('first', 'second');
   await world.cluster.setDown('h3');
+  await world.pass(5 * SECOND);
   assert.deepEqual(world.status().holder_ids, ['h2']);
   return world;
 }
@@ -184,12 +185,15 @@ test('a user can delete the copies of a removed stack at once', async () => {
   assert.deepEqual([world.nodes.repositories.size, world.cluster.view.heldRepositories.size], [0, 0]);
 });
 
-test('data that fits nowhere is skipped, which is no alert, and leaves nothing behind', async () => {
+test('data that fits nowhere is skipped with an alert, and leaves nothing behind', async () => {
   const world = await DefaultWorld.open();
   for (const id of ['h1', 'h2', 'h3']) world.nodes.limits.set(id, 50);
   await world.write('x'.repeat(100));
   await world.pass(HOUR);
-  assert.deepEqual([world.status().skip?.cause, world.problems(), world.nodes.repositories.size], ['no_room', [], 0]);
+  assert.deepEqual(
+    [world.status().skip?.cause, world.problems(), world.nodes.repositories.size],
+    ['no_room', ['failed'], 0],
+  );
 });
 
 test('a full holder first gives up older backups, and a node with far more room takes over', async () => {
@@ -208,15 +212,60 @@ test('a full holder first gives up older backups, and a node with far more room 
   assert.deepEqual([world.status().holder_ids, world.status().skip], [['h3'], null]);
 });
 
-test('when a disk fills, the last good backup goes last, and with an alert', async () => {
+test('a tight budget thins the sets evenly, and keeps the data of an hour ago', async () => {
   const world = await DefaultWorld.withSet();
-  const last = 'c'.repeat(100);
-  await world.turns('b'.repeat(100), last);
-  for (const id of ['h1', 'h2', 'h3']) world.nodes.limits.set(id, 150);
+  for (const id of ['h1', 'h2', 'h3']) world.nodes.limits.set(id, 650);
+  await world.turns(...Array.from({ length: 24 }, (_, turn) => String(turn).padEnd(100)));
+  const ages = world.copies().h2!.map((text) => (23 - (Number(text) || 0)) / 4);
+  const facts = `the sets are ${ages.join(', ')} hours old`;
+  assert.ok(
+    ages.some((age) => age <= 0.25) && ages.some((age) => age >= 1 && age <= 2) && ages.some((age) => age > 3),
+    facts,
+  );
+  assert.equal(world.copies(SETS).h2?.length, ages.length, 'no set lacks its volume');
+});
+
+/** h2 has three backups, and all nodes but those in `roomy` are over their budget from now on. */
+async function openOverBudget(roomy: string[] = []): Promise<DefaultWorld> {
+  const world = await DefaultWorld.withSet();
+  await world.turns('second', 'third');
+  for (const id of ['h1', 'h2', 'h3']) if (!roomy.includes(id)) world.nodes.limits.set(id, 0);
+  return world;
+}
+
+test('a holder whose disk is nearly full for a while loses nothing, and a node with room takes over', async () => {
+  const world = await openOverBudget(['h1', 'h3']);
   await world.pass(17 * MINUTE);
-  assert.deepEqual([world.copies(), world.copies(SETS), world.problems()], [{ h2: [last] }, { h2: ['set'] }, []]);
-  for (const id of ['h1', 'h2', 'h3']) world.nodes.limits.set(id, 50);
-  await world.pass(17 * MINUTE);
+  world.nodes.limits.delete('h2');
+  await world.pass(5 * MINUTE);
+  assert.deepEqual([world.copies(), world.problems()], [{ h2: ['first', 'second', 'third'], h3: ['third'] }, []]);
+});
+
+test('a disk that stays nearly full costs the older backups, if that helps, and never the last one', async () => {
+  for (const isNegligible of [false, true]) {
+    const world = await openOverBudget();
+    world.nodes.negligibleBytes = isNegligible ? 100 : 0;
+    await world.pass(HOUR);
+    assert.deepEqual(
+      [world.copies(), world.problems()],
+      [{ h2: isNegligible ? ['first', 'second', 'third'] : ['third'] }, []],
+    );
+  }
+});
+
+test("the last copy on another host stays when the data's own node takes over", async () => {
+  const world = await openOverBudget(['h1']);
+  await world.turns('fourth', 'fourth', 'fourth', 'fourth');
+  assert.deepEqual([world.copies().h1?.at(-1), world.copies().h2, world.problems()], ['fourth', ['third'], []]);
+});
+
+test('the managers learn at once that a holder has evicted a last backup, and raise an alert', async () => {
+  const world = await openOverBudget();
+  world.nodes.evict('h2');
+  const node = world.cluster.view.nodes.get('h2')!;
+  const object = makeNode({ ...node, description: { ...node.description, backups_evicted_at: 'now' } });
+  await world.cluster.change({ action: 'update', kind: 'node', object });
+  await world.pass(5 * SECOND);
   assert.deepEqual([world.copies(), world.status().last_good_at, world.problems()], [{}, '', ['removed']]);
   await world.pass(HOUR);
   assert.deepEqual(world.problems(), ['removed']);
@@ -225,7 +274,11 @@ test('when a disk fills, the last good backup goes last, and with an alert', asy
 test('the backup of a volume whose node is down does not give way', async () => {
   const world = await DefaultWorld.withSet({ a: 'h3' });
   await world.cluster.setDown('h3');
-  for (const id of ['h1', 'h2']) world.nodes.limits.set(id, 0);
+  await world.pass(5 * SECOND);
+  for (const id of ['h1', 'h2']) {
+    world.nodes.limits.set(id, 0);
+    world.nodes.evict(id);
+  }
   await world.pass(HOUR);
   assert.deepEqual(Object.values(world.copies()), [['first']]);
 });

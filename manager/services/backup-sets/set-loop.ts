@@ -96,8 +96,11 @@ export class BackupSetLoop extends KeyedLoop<BackupSetOptions> {
       for (const { policy, stacks } of [event.object, old ?? event.object])
         if (isBuiltIn(policy.backup)) for (const stack of stacks) this.enqueue(stack);
     },
-    held_repository: (event) =>
-      event.action === 'update' && event.old.stack !== event.object.stack && this.enqueue(event.old.stack),
+    held_repository: (event) => {
+      if (event.action !== 'update') return;
+      const { old, object } = event;
+      if (old.stack !== object.stack || (object.is_full && !old.is_full)) this.enqueue(old.stack);
+    },
     node: (event) => {
       if (event.action === 'update' && describeHolder(event.old) === describeHolder(event.object)) return;
       for (const { id } of this.options.store.view.stackBackups.values()) this.enqueue(id);

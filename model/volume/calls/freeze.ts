@@ -12,7 +12,7 @@ export interface FreezeVolume {
   folder?: string | undefined;
   /**
    * Set if the copy is for the built-in target. It then counts in the node's `BackupBudget`, calls throw
-   * FREEZE_OVER_BUDGET if it does not fit, and the node removes it when the disk fills.
+   * an error if it does not fit, and the node removes it when the disk fills.
    */
   isBudgeted?: boolean;
 }

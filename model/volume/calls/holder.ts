@@ -29,14 +29,28 @@ export interface RepositoryGrant {
 
 /** The share of a node's disk for repositories, and for the private copies from which they are filled. */
 export interface BackupBudget {
-  /** The most that they may take now. It shrinks when the disk fills for other reasons. */
-  limitBytes: number;
-  repositoryBytes: number;
-  privateCopyBytes: number;
   /** What backups may still add. */
   roomBytes: number;
   /** What the repositories must give up. The node has then already removed its private copies. */
   excessBytes: number;
+  /** A node of 0.25.0 does not count them. */
+  excessInodes?: number;
+}
+
+/** A repository that its holder may remove by itself when its disk is almost full. */
+export interface EvictableRepository {
+  id: string;
+  /** No better copy is elsewhere, so it goes after the others. */
+  isNeeded: boolean;
+  /** The data is on the holder itself, so the loss of another host cannot make this its only copy. */
+  isDataLocal: boolean;
+}
+
+export interface MeasuredRepository {
+  id: string;
+  bytes: number;
+  /** It is so small that giving it up would not help the disk. */
+  isNegligible?: boolean;
 }
 
 export interface HolderCalls {
@@ -45,10 +59,13 @@ export interface HolderCalls {
    * when it is ready.
    */
   'holder-open': { request: { id: string; grantId: string; access: RepositoryAccess }; result: object };
-  /** Lists the node's repositories, including those whose creation or removal was interrupted. */
+  /**
+   * Lists the node's repositories, including those whose creation or removal was interrupted. `evictable` replaces the
+   * node's earlier list. `evicted` names those that it has removed by itself, until `holder-remove` confirms each.
+   */
   'holder-measure': {
-    request: Record<string, never>;
-    result: { repositories: { id: string; bytes: number }[]; budget: BackupBudget };
+    request: { evictable?: EvictableRepository[] };
+    result: { repositories: MeasuredRepository[]; evicted?: string[]; budget: BackupBudget };
   };
   /** Removes a repository if it exists. That needs no free space. */
   'holder-remove': { request: { id: string }; result: object };

@@ -41,8 +41,8 @@ export class HostFaults {
       case 'cut':
         return network.cut(host.ip, addresses);
       case 'full-disk':
-        host.disk.backupLimit = (choice % 3) * 1.5 * BYTES;
-        return () => void (host.disk.backupLimit = ROOMY_DISK_BYTES);
+        Object.assign(host.disk, { size: 100 * BYTES, otherBytes: (83 - (choice % 3) * 1.5) * BYTES });
+        return () => void Object.assign(host.disk, { size: ROOMY_DISK_BYTES, otherBytes: 0 });
       case 'stall-daemon':
         return host.daemon?.stall();
       case 'stall-engine':

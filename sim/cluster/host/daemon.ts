@@ -1,6 +1,6 @@
 /** One start of `swarmd`: the real agent, the real manager, and the real steps between the two roles. */
 import { Agent } from '../../../agent/agent.js';
-import { sleep, type Cancel, type Millis } from '../../../lib/clock.js';
+import { formatRfc3339, sleep, type Cancel, type Millis, type Clock } from '../../../lib/clock.js';
 import { SwarmError, swarmError } from '../../../lib/errors.js';
 import { generateId } from '../../../lib/id.js';
 import type { Log } from '../../../lib/log.js';
@@ -40,6 +40,7 @@ export class Daemon {
   manager: Manager | undefined;
   /** The data of its staging volumes, by their names. The next daemon removes them. */
   readonly staged = new Map<string, Staged>();
+  readonly holder = { evictedAt: '' };
   readonly #host: Machine;
   readonly #process: Process;
   readonly #party: Party;
@@ -65,6 +66,10 @@ export class Daemon {
     this.#agent = this.#newAgent();
   }
 
+  /** Its timers wait while it is stalled, and end with it. */
+  get clock(): Clock {
+    return this.#process.clock;
+  }
   get isStalled(): boolean {
     return this.#stalls > 0;
   }
@@ -95,6 +100,11 @@ export class Daemon {
   kill(): void {
     this.#process.end();
     void this.#agent.stop(); // only takes its listeners out of the engine
+  }
+
+  reportEviction(): void {
+    this.holder.evictedAt = formatRfc3339(this.clock.now());
+    this.#agent.sendDescription();
   }
 
   /** As SIGSTOP. Call the result once, for SIGCONT. */
@@ -154,7 +164,7 @@ export class Daemon {
         projectMounts: process.reach(projectMounts(storage)),
         directoryProbe: process.reach(createDirectoryProbe(host, process.clock)),
         keptVolumes: host.world.getInternet && createVolumeRetainer(host, this.#shared),
-        ...{ chownClone: undefined, freezes: undefined },
+        ...{ chownClone: undefined, freezes: undefined, holder: this.holder },
       }),
       probes: host.checks.probes,
       ...{ findShortcomings: undefined, disk: undefined, logHost: undefined },

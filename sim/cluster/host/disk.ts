@@ -1,5 +1,6 @@
 /** The volumes of a host. They outlive its engine's containers, and its node. */
 import type { Millis } from '../../../lib/clock.js';
+import type { EvictableRepository } from '../../../model/volume/calls/holder.js';
 import type { VolumeFinding } from '../../../model/volume/calls/survey.js';
 import type { CopySuccessor } from '../../../proto/types.js';
 import type { DataFolder, Spool } from '../postgres/files.js';
@@ -78,8 +79,13 @@ export class Disk {
   anonymousCount = 0;
   /** The passwords of the repositories that it holds, by their ids. The vault has their backups. */
   readonly repositories = new Map<string, string>();
-  /** The bytes that these may take. */
-  backupLimit = ROOMY_DISK_BYTES;
+  /** The ids of those that it has evicted, until the managers know it. */
+  readonly evicted = new Set<string>();
+  /** Those that outlast a daemon. */
+  evictionPermits: EvictableRepository[] = [];
+  size = ROOMY_DISK_BYTES;
+  /** What all data takes, apart from the repositories. */
+  otherBytes = 0;
   #asides = 0;
 
   /** Returns the volume. An engine creates one that is missing. */

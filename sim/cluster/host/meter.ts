@@ -14,9 +14,7 @@ export const steadyMeter = ({ engine, disk }: { engine: FakeEngine; disk: Disk }
       return [id, { at, totals: { cpu: (share * at) / 1000, memory: 2 ** 20 } }] as const;
     });
     const engine_disk =
-      disk.backupLimit < ROOMY_DISK_BYTES
-        ? { used: 0.86 * ROOMY_DISK_BYTES, total: ROOMY_DISK_BYTES, fillers: [] }
-        : null;
+      disk.size < ROOMY_DISK_BYTES ? { used: 0.86 * ROOMY_DISK_BYTES, total: ROOMY_DISK_BYTES, fillers: [] } : null;
     const host = { use: {}, engine_disk, state_disk: null };
     return Promise.resolve({ host, containers: new Map(containers) });
   },

@@ -39,6 +39,7 @@ function refuseDeletion(): never {
 export class NodeCalls {
   readonly servers: Servers;
   readonly vault: Vault;
+  readonly holders: Holders;
   readonly archive: Archive;
   readonly freezer: Freezer;
   readonly workerCopies = new WorkerCopies();
@@ -57,7 +58,7 @@ export class NodeCalls {
     const vault = (this.vault = new Vault(clock));
     const archive = (this.archive = new Archive(clock));
     const freezer = (this.freezer = new Freezer(around));
-    const holders = new Holders(cluster, vault);
+    const holders = (this.holders = new Holders(cluster, vault));
     this.#handlers = {
       ...volumeCalls(around, observer),
       ...transferCalls([]),

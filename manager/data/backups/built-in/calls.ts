@@ -12,9 +12,18 @@ import { isUnknownRepository } from '../../../../model/volume/held.js';
 import type { HeldRepository } from '../../../../proto/types.js';
 import type { CallNode, NodeCallOptions } from '../../../access/tunnels/node-calls.js';
 import { formatNodeName } from '../../../rules/volumes/find.js';
+import { fitTransaction } from '../../../store/transaction.js';
 import type { Store } from '../../../store/types.js';
 import { isNodeUp } from '../nodes.js';
-import { buildSubjectWrites, hasLastGoodBackup, isHeld, isHolderUp, NO_SUBJECT, toDiscarded } from './records.js';
+import {
+  buildFullnessWrites,
+  buildSubjectWrites,
+  hasLastGoodBackup,
+  isHeld,
+  isHolderUp,
+  NO_SUBJECT,
+  toDiscarded,
+} from './records.js';
 import { isBuiltInRepository, listUnknownFolders, toHeldRepository } from './target.js';
 
 interface BuiltInCall {
@@ -74,7 +83,13 @@ export const withBuiltInTarget =
   (store: Store, callNode: CallNode): CallNode =>
   async (nodeId, name, request, options) => {
     const handler = isForBuiltInTarget(request) ? HANDLERS[name] : undefined;
-    return handler ? handler({ store, callNode, nodeId, options }, request) : callNode(nodeId, name, request, options);
+    if (handler) return handler({ store, callNode, nodeId, options }, request);
+    return callNode(nodeId, name, request, options).catch(async (error: unknown) => {
+      // The repositories on that node have taken the room of a private copy.
+      if (hasCode(error, 'FREEZE_OVER_BUDGET'))
+        await store.update((view) => fitTransaction(buildFullnessWrites(view, nodeId, true)));
+      throw error;
+    });
   };
 
 const isForBuiltInTarget = (request: NodeCallRequest<NodeCallName>): boolean =>

@@ -1,79 +1,126 @@
-/** Frees room on a holder, one step at a time, so that no more backups go than must. */
-import { formatBackupSetRepositoryId, parseBackupSetRepositoryId } from '../../../../model/stack/backup.js';
+/**
+ * Frees room on a holder, one step at a time, so that no more backups go than must. It never takes a last good backup.
+ * Only the holder does that, when its disk is almost full.
+ */
+import { parseTime } from '../../../../lib/clock.js';
+import { formatBackupSetRepositoryId } from '../../../../model/stack/backup.js';
+import { listPins } from '../../../../model/stack/pinned-sets.js';
 import type { StoredBackup } from '../../../../model/volume/calls/backup.js';
+import type { MeasuredRepository } from '../../../../model/volume/calls/holder.js';
 import type { HeldRepository } from '../../../../proto/types.js';
-import { formatNodeName } from '../../../rules/volumes/find.js';
 import { chooseNodeToReadTarget } from '../nodes.js';
 import { listHeldBackups, type HolderCaller } from './list.js';
 import { buildRecordWrites, findSubjectStatus, isHolderUp, toDiscarded } from './records.js';
-import { buildSkip } from './skips.js';
 import { toHeldRepository } from './target.js';
+import { chooseThinned, type RestorePoint } from './thinning.js';
 import { mayBeOnlyCopy, orderForGivingWay } from './upkeep.js';
 
-/**
- * Returns false if nothing is left that may go. A last good backup goes only with `isDiskFilling`, and never for the
- * sake of another backup.
- */
-export async function giveWay(
-  caller: HolderCaller,
-  nodeId: string,
-  { isDiskFilling }: { isDiskFilling: boolean },
-): Promise<boolean> {
-  const { dispensable, needed } = orderForGivingWay(caller.store.view, nodeId);
-  if (dispensable[0]) return discard(caller, dispensable[0]);
-  // A prune could destroy what a damaged repository still has.
-  for (const record of needed) if (!record.is_damaged && (await forgetOlderBackups(caller, record))) return true;
-  if (!isDiskFilling || !needed[0]) return false;
-  const holder = formatNodeName(caller.store.view, nodeId);
-  return discard(
-    caller,
-    needed[0],
-    `its backups were removed, since the disk of ${holder} is nearly full. Make room there, add a node, or give the stack a backup target`,
-  );
+interface Shortage {
+  nodeId: string;
+  repositories: readonly MeasuredRepository[];
+  /** Other data needs the room. Otherwise a new backup does. */
+  isDiskFilling: boolean;
 }
 
-async function discard({ store, clock }: HolderCaller, { id }: HeldRepository, message?: string): Promise<true> {
+/** Returns false if nothing is left that may go, and would help. */
+export async function giveWay(
+  caller: HolderCaller,
+  { nodeId, repositories, isDiskFilling }: Shortage,
+): Promise<boolean> {
+  const { view } = caller.store;
+  const helps = ({ id }: HeldRepository): boolean => repositories.some((each) => each.id === id && !each.isNegligible);
+  const { dispensable, needed } = orderForGivingWay(view, nodeId);
+  const first = dispensable.find(helps);
+  if (first) return discard(caller, first);
+
+  // A prune could destroy what a damaged repository still has.
+  const thinnable = needed.filter((record) => helps(record) && !record.is_damaged);
+  const stacks = [];
+  for (const [stack, records] of Map.groupBy(thinnable, (record) => record.stack))
+    stacks.push({ stack, records, points: await listRestorePoints(caller, stack, records) });
+  const now = caller.clock.now();
+  let hasFreed = false;
+  for (const { stack, points } of stacks)
+    hasFreed = (await forgetPoints(caller, stack, chooseThinned(points, { now, mayTakeAll: false }))) || hasFreed;
+  if (hasFreed) return true;
+
+  // A stack gives up its most valuable history for the disk or for its own next backup, but not for another stack's.
+  const isSkipped = ({ volume_id }: HeldRepository): boolean =>
+    findSubjectStatus(view, volume_id)?.skip?.cause === 'no_room';
+  for (const { stack, points } of stacks.filter(({ records }) => isDiskFilling || records.some(isSkipped)))
+    if (await forgetPoints(caller, stack, chooseThinned(points, { now, mayTakeAll: true }))) return true;
+  return false;
+}
+
+async function discard({ store }: HolderCaller, { id }: HeldRepository): Promise<true> {
   await store.update((view) => {
     const record = view.heldRepositories.get(id);
-    if (!record || mayBeOnlyCopy(view, record)) return [];
-    const status = view.volumes.get(record.volume_id)?.backup_status;
-    const skip = status && message !== undefined && buildSkip(status, { cause: 'no_room', message }, clock.now());
-    return buildRecordWrites(view, record, toDiscarded(record), skip ? { skip } : {});
+    return !record || mayBeOnlyCopy(view, record) ? [] : buildRecordWrites(view, record, toDiscarded(record));
   });
   return true;
 }
 
-/** Forgets the older half of the backups, those from before an app upgrade last. Returns whether there were any. */
-async function forgetOlderBackups(caller: HolderCaller, record: HeldRepository): Promise<boolean> {
+interface HeldPoint extends RestorePoint {
+  /** The id of its set, or "". */
+  set: string;
+  parts: { record: HeldRepository; backup: StoredBackup; isLast: boolean }[];
+}
+
+/** The backups of one set go together, since it cannot be restored without any of them. */
+async function listRestorePoints(
+  caller: HolderCaller,
+  stack: string,
+  records: readonly HeldRepository[],
+): Promise<HeldPoint[]> {
   const { view } = caller.store;
-  const upgradeSets = view.stackBackups.get(record.stack)?.upgrade_sets.map(({ id }) => id) ?? [];
-  const precedesUpgrade = ({ set }: StoredBackup): number => Number(upgradeSets.includes(set?.id ?? ''));
-  const backups = await listHeldBackups(caller, record);
-  const named = findSubjectStatus(view, record.volume_id)?.last_snapshot;
-  const lastGood = backups.findLast(({ suspect }) => !suspect);
-  const older = backups
-    .filter(
-      (backup) =>
-        backup !== lastGood && backup !== backups.at(-1) && backup.snapshot !== named && backup.set?.id !== named,
-    )
-    .sort((a, b) => precedesUpgrade(a) - precedesUpgrade(b));
-  const forgotten = older.slice(0, Math.ceil(older.length / 2));
-  if (forgotten.length === 0) return false;
+  const parts: HeldPoint['parts'] = [];
+  for (const record of records) {
+    const backups = await listHeldBackups(caller, record);
+    const named = findSubjectStatus(view, record.volume_id)?.last_snapshot;
+    const last = [backups.at(-1), backups.findLast(({ suspect }) => !suspect)];
+    for (const backup of backups)
+      parts.push({
+        record,
+        backup,
+        isLast: last.includes(backup) || [backup.snapshot, backup.set?.id].includes(named),
+      });
+  }
+  const stackRecord = view.stackBackups.get(stack);
+  const pinned = listPins(stackRecord, caller.clock.now()).map(({ set }) => set);
+  return [...Map.groupBy(parts, ({ backup }) => backup.set?.id ?? backup.snapshot)].map(([id, group]) => {
+    const isLast = id === stackRecord?.status.last_snapshot || group.some((part) => part.isLast);
+    return {
+      set: group[0]?.backup.set?.id ?? '',
+      time: Math.min(...group.map(({ backup }) => parseTime(backup.time))),
+      standing: isLast ? 'last' : pinned.includes(id) ? 'pinned' : 'ordinary',
+      parts: group,
+    };
+  });
+}
+
+/** Returns whether there were any. */
+async function forgetPoints(caller: HolderCaller, stack: string, points: readonly HeldPoint[]): Promise<boolean> {
+  if (points.length === 0) return false;
   // The sets go first, so that none is listed without its volumes.
-  if (parseBackupSetRepositoryId(record.volume_id) === undefined)
-    for (const [stack, parts] of Map.groupBy(forgotten, ({ set }) => set?.stack ?? ''))
-      await forgetSets(
-        caller,
-        stack,
-        parts.map(({ set }) => set?.id),
-      );
-  await forget(caller, record, forgotten);
+  await forgetSets(
+    caller,
+    stack,
+    points.map(({ set }) => set),
+  );
+  for (const [record, parts] of Map.groupBy(
+    points.flatMap((point) => point.parts),
+    (part) => part.record,
+  ))
+    await forget(
+      caller,
+      record,
+      parts.map(({ backup }) => backup),
+    );
   return true;
 }
 
-async function forgetSets(caller: HolderCaller, stack: string, ids: readonly (string | undefined)[]): Promise<void> {
+async function forgetSets(caller: HolderCaller, stack: string, ids: readonly string[]): Promise<void> {
   const { view } = caller.store;
-  const lastGood = view.stackBackups.get(stack)?.status.last_snapshot;
   await caller.store.update(() => {
     const record = view.stackBackups.get(stack);
     const upgrade_sets = record?.upgrade_sets.filter(({ id }) => !ids.includes(id)) ?? [];
@@ -82,9 +129,7 @@ async function forgetSets(caller: HolderCaller, stack: string, ids: readonly (st
   });
   for (const record of view.heldRepositories.byVolume(formatBackupSetRepositoryId(stack))) {
     if (!record.is_created || record.is_damaged || !isHolderUp(view, record)) continue;
-    const sets = (await listHeldBackups(caller, record)).filter(
-      ({ set }) => set && set.id !== lastGood && ids.includes(set.id),
-    );
+    const sets = (await listHeldBackups(caller, record)).filter(({ set }) => set && ids.includes(set.id));
     if (sets.length > 0) await forget(caller, record, sets);
   }
 }

@@ -55,7 +55,9 @@ export function listHolderRequests(
     return { ...common, ...size, subject: id, dataNodes: [node], needsSpare: false };
   });
   const subject = formatBackupSetRepositoryId(stack);
-  const ofSets = { ...common, subject, dataNodes: stackNodes, minBytes: 1, isOutgrown: false, needsSpare: true };
+  const hasFailed = Boolean(view.stackBackups.get(stack)?.status.failure) || ofVolumes.some((each) => each.isOutgrown);
+  const isOutgrown = hasFailed && listCurrentRepositories(view, subject).some(({ is_full }) => is_full);
+  const ofSets = { ...common, subject, dataNodes: stackNodes, minBytes: 1, isOutgrown, needsSpare: true };
   return withSets ? [...ofVolumes, ofSets] : ofVolumes;
 }
 
@@ -63,7 +65,9 @@ export function listHolderRequests(
 export function chooseHolders(view: StoreView, request: HolderRequest, rooms: HolderRooms): string[] {
   const nodes = [...rooms.keys()].flatMap((id) => view.nodes.get(id) ?? []);
   const first = chooseHolder(view, request, rooms, nodes);
-  const others = first && request.needsSpare && hasData(request, first) ? nodes.filter((node) => node !== first) : [];
+  // A spare without room would fail every set.
+  const spares = nodes.filter((node) => node !== first && rooms.get(node.id) !== 0);
+  const others = first && request.needsSpare && hasData(request, first) ? spares : [];
   return [first, chooseHolder(view, request, rooms, others)].flatMap((node) => node?.id ?? []).sort();
 }
 
@@ -83,7 +87,13 @@ function chooseHolder(
   const lacksRoom = (node: Node): boolean => {
     const record = findRecord(node);
     if (!record) return getRoom(node) < request.minBytes;
-    return request.isOutgrown && nodes.some((other) => getRoom(other) > 2 * (record.bytes + getRoom(node)));
+    // The data's own node takes over only when a backup has failed, since it protects less.
+    const successors = request.isOutgrown
+      ? nodes
+      : getRoom(node) === 0
+        ? nodes.filter((other) => !hasData(request, other))
+        : [];
+    return successors.some((other) => getRoom(other) > 2 * (record.bytes + getRoom(node)));
   };
   const hasEarlierCopy = ({ id }: Node): boolean =>
     view.heldRepositories.byVolume(request.subject).some(({ node_id, is_created }) => node_id === id && is_created);
@@ -132,10 +142,11 @@ export function listHolderCandidates(view: StoreView, request: HolderRequest, co
   return [...best.flat(), ...[...remaining].filter((node) => hasData(request, node))].map(({ id }) => id);
 }
 
-/** Whether other holders would be chosen if all nodes had room. A holder that is down may only be rebooting. */
+/** Whether other holders would be chosen if all nodes had room, but those known to be full. A holder that is down may only be rebooting. */
 export function isMisplaced(view: StoreView, request: HolderRequest): boolean {
   const current = listCurrentHolders(view, request.subject);
   const nodes = [...view.nodes.values()].filter((node) => node.status.state === 'ready' || current.includes(node.id));
-  const rooms = new Map(nodes.map(({ id }) => [id, Number.MAX_SAFE_INTEGER]));
+  const isFull = (id: string): boolean => view.heldRepositories.byNode(id).some(({ is_full }) => is_full);
+  const rooms = new Map(nodes.map(({ id }) => [id, isFull(id) ? 0 : Number.MAX_SAFE_INTEGER]));
   return chooseHolders(view, request, rooms).join() !== current.join();
 }

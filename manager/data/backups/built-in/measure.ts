@@ -1,35 +1,45 @@
 /** Asks a holder what it has, and brings its records in line with the answer. */
-import { formatRfc3339 } from '../../../../lib/clock.js';
+import { formatRfc3339, type Millis } from '../../../../lib/clock.js';
 import { limits } from '../../../../lib/limits.js';
 import { runWithTimeout } from '../../../../lib/timeout.js';
-import type { BackupBudget } from '../../../../model/volume/calls/holder.js';
+import type { NodeCallResult } from '../../../../model/volume/calls/calls.js';
 import { isUnknownRepository } from '../../../../model/volume/held.js';
 import { makeHeldRepository } from '../../../../proto/stack-backup-objects.js';
+import { formatNodeName } from '../../../rules/volumes/find.js';
 import { fitTransaction } from '../../../store/transaction.js';
-import type { StoreChange } from '../../../store/types.js';
+import type { StoreChange, StoreView } from '../../../store/types.js';
 import { planAdoption } from './adoption.js';
 import { identifyFolders } from './identify.js';
 import type { HolderCaller } from './list.js';
-import { buildRecordWrites, NO_SUBJECT, toAbsent } from './records.js';
+import { buildRecordWrites, hasLastGoodBackup, NO_SUBJECT, toAbsent, toDiscarded } from './records.js';
+import { buildSkip } from './skips.js';
+import { listEvictable } from './upkeep.js';
 
 /** A size that has changed by less is not worth a write. */
 const SIZE_TOLERANCE = 0.05;
 
-/** Throws the errors of the call. */
-export async function measureHolder(caller: HolderCaller, nodeId: string): Promise<BackupBudget> {
+/** Also tells the holder what it may evict. Throws the errors of the call. */
+export async function measureHolder(caller: HolderCaller, nodeId: string): Promise<NodeCallResult<'holder-measure'>> {
   const { store, callNode, clock, signal } = caller;
   // A repository that is created during the call is not lost, and one that is removed during it is not unknown.
   const before = store.view.heldRepositories.byNode(nodeId);
-  const { repositories, budget } = await runWithTimeout(clock, { ms: limits.holder_answer_ms, signal }, (timeout) =>
-    callNode(nodeId, 'holder-measure', {}, { signal: timeout }),
+  const answer = await runWithTimeout(clock, { ms: limits.holder_answer_ms, signal }, (timeout) =>
+    callNode(nodeId, 'holder-measure', { evictable: listEvictable(store.view, nodeId) }, { signal: timeout }),
   );
-  const sizes = new Map(repositories.map(({ id, bytes }) => [id, bytes]));
+  const { repositories, evicted = [] } = answer;
+  for (const id of evicted) {
+    await store.update((view) => buildEvictionWrites(view, { id, nodeId, now: clock.now() }));
+    await callNode(nodeId, 'holder-remove', { id }, { signal });
+  }
+  const sizes = new Map(repositories.filter(({ id }) => !evicted.includes(id)).map(({ id, bytes }) => [id, bytes]));
   for (const { id } of before.filter(
     (record) => (record.is_created || isUnknownRepository(record)) && !sizes.has(record.id),
   ))
     await store.update((view) => {
       const record = view.heldRepositories.get(id);
-      return record?.node_id === nodeId ? buildRecordWrites(view, record, toAbsent(record, clock.now())) : [];
+      return record?.node_id === nodeId && !evicted.includes(id)
+        ? buildRecordWrites(view, record, toAbsent(record, clock.now()))
+        : [];
     });
   for (const id of sizes.keys()) {
     const plan = (): StoreChange[] => planAdoption(store.view, nodeId, id, clock.now());
@@ -55,5 +65,18 @@ export async function measureHolder(caller: HolderCaller, nodeId: string): Promi
     return fitTransaction([...resized, ...unknown]);
   });
   await identifyFolders(caller, nodeId);
-  return budget;
+  return answer;
+}
+
+/** A volume that has lost its last good backup is skipped, which raises an alert unless an earlier one is left. */
+function buildEvictionWrites(
+  view: StoreView,
+  { id, nodeId, now }: { id: string; nodeId: string; now: Millis },
+): StoreChange[] {
+  const record = view.heldRepositories.get(id);
+  if (!record || record.node_id !== nodeId) return [];
+  const status = hasLastGoodBackup(view, record) ? view.volumes.get(record.volume_id)?.backup_status : undefined;
+  const message = `its backups were removed, since the disk of ${formatNodeName(view, nodeId)} was almost full. Free space there, add a node, or give the stack a backup target`;
+  const patch = status && { skip: buildSkip(status, { cause: 'no_room', message }, now) };
+  return buildRecordWrites(view, record, toDiscarded(record), patch);
 }

@@ -108,7 +108,7 @@ class HolderSurvey {
     );
     await mapConcurrently(unasked, limits.holder_candidates_max, async (id) => {
       try {
-        this.rooms.set(id, (await measureHolder(this.#caller, id)).roomBytes);
+        this.rooms.set(id, (await measureHolder(this.#caller, id)).budget.roomBytes);
       } catch (error) {
         if (signal.aborted || !(error instanceof SwarmError) || error.code.startsWith('RAFT_')) throw error;
         this.#failures.set(id, getErrorMessage(error));

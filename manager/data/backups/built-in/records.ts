@@ -47,6 +47,13 @@ export const toRetired = (record: HeldRepository, now: Millis): HeldRepository =
   retired_at: record.retired_at || formatRfc3339(now),
 });
 
+/** Returns the writes that say whether backups lack room on the node. */
+export const buildFullnessWrites = (view: StoreView, nodeId: string, is_full: boolean): StoreChange[] =>
+  view.heldRepositories
+    .byNode(nodeId)
+    .filter((record) => record.volume_id !== NO_SUBJECT && record.is_full !== is_full)
+    .map((record) => ({ action: 'update', kind: 'held_repository', object: { ...record, is_full } }));
+
 /** Returns -Infinity if it has none. */
 export const getLastGoodTime = ({ last_good }: HeldRepository): Millis =>
   last_good ? parseTime(last_good.time) : -Infinity;

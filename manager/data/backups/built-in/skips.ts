@@ -14,6 +14,7 @@ import { withBackupStatus } from '../repository.js';
 const CAUSES: Partial<Record<ErrorCode, BackupSkip['cause']>> = {
   HOLDER_FULL: 'no_room',
   FREEZE_OVER_BUDGET: 'no_room',
+  FREEZE_OVER_SHARE: 'no_room',
   FREEZE_NO_SPACE: 'no_room',
   FREEZE_UNSUPPORTED: 'not_frozen',
   FREEZE_TOO_LARGE: 'not_frozen',

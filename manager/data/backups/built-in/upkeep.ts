@@ -7,6 +7,7 @@ import { isBeingBackedUp, isBeingRestored } from '../../../../model/volume/activ
 import { resolveOnLossPolicy } from '../../../../model/volume/binding.js';
 import { isBuiltIn } from '../../../../model/volume/built-in.js';
 import { isTrueCopyLost } from '../../../../model/volume/fallbacks.js';
+import type { EvictableRepository } from '../../../../model/volume/calls/holder.js';
 import { isUnknownRepository } from '../../../../model/volume/held.js';
 import type { HeldRepository } from '../../../../proto/types.js';
 import type { StoreChange, StoreView } from '../../../store/types.js';
@@ -90,9 +91,29 @@ export function orderForGivingWay(view: StoreView, nodeId: string): GivingWayOrd
     .byNode(nodeId)
     .filter((record) => !isDiscarded(record) && !mayBeOnlyCopy(view, record))
     .sort((a, b) => b.bytes - a.bytes);
-  const isDispensable = (record: HeldRepository): boolean => record.retired_at !== '' && !isNeeded(view, record);
+  const isDispensable = (record: HeldRepository): boolean =>
+    record.retired_at !== '' && !isNeeded(view, record) && !isOnlyOffHostCopy(view, record);
   return {
     dispensable: records.filter(isDispensable),
     needed: records.filter((record) => !isDispensable(record) && record.is_created),
   };
+}
+
+/** A later backup on the data's own node does not replace one that survives that node. */
+function isOnlyOffHostCopy(view: StoreView, { volume_id, node_id, last_good }: HeldRepository): boolean {
+  const volume = view.volumes.get(volume_id);
+  if (!volume || !last_good || node_id === volume.node_id || !findPolicy(view, volume_id)) return false;
+  return volume.backup_status.holder_ids.join() === volume.node_id;
+}
+
+/** Returns what a holder may remove by itself, sorted by id. */
+export function listEvictable(view: StoreView, nodeId: string): EvictableRepository[] {
+  const { dispensable, needed } = orderForGivingWay(view, nodeId);
+  return [...dispensable, ...needed]
+    .map((record) => ({
+      id: record.id,
+      isNeeded: needed.includes(record),
+      isDataLocal: view.volumes.get(record.volume_id)?.node_id === nodeId,
+    }))
+    .sort((a, b) => a.id.localeCompare(b.id));
 }

@@ -32,6 +32,10 @@ export class FakeNodes {
   /** What a dump prints. */
   dump = 'rows '.repeat(100);
   readonly freezer: FakeFreezer;
+  /** Holders call a smaller repository negligible. */
+  negligibleBytes = 0;
+  readonly #permits = new Map<string, { id: string }[]>();
+  readonly #evicted = new Set<string>();
   readonly #clock: Clock;
   #snapshots = 0;
   #upload = Buffer.alloc(0);
@@ -78,22 +82,30 @@ export class FakeNodes {
     this.before = () => undefined;
   }
 
+  /** The node removes all repositories that the leader has let it evict. */
+  evict(node: string): void {
+    for (const { id } of this.#permits.get(node) ?? [])
+      if (this.repositories.delete(`${node}:${id}`)) this.#evicted.add(`${node}:${id}`);
+  }
+
   #measure(node: string): NodeCallResult<'holder-measure'> {
     const repositories = [...this.repositories]
       .filter(([key]) => key.startsWith(`${node}:`))
       .map(([key, snapshots]) => ({
         id: key.slice(node.length + 1),
         bytes: snapshots.map(({ data }) => data).join('').length,
-      }));
+      }))
+      .map((each) => ({ ...each, isNegligible: each.bytes < this.negligibleBytes }));
     const [limitBytes, repositoryBytes] = [
       this.limits.get(node) ?? 1e6,
       repositories.reduce((sum, { bytes }) => sum + bytes, 0),
     ];
-    const left = {
+    const budget = {
       roomBytes: Math.max(0, limitBytes - repositoryBytes),
       excessBytes: Math.max(0, repositoryBytes - limitBytes),
     };
-    return { repositories, budget: { limitBytes, repositoryBytes, privateCopyBytes: 0, ...left } };
+    const evicted = [...this.#evicted].flatMap((key) => (key.startsWith(`${node}:`) ? key.slice(node.length + 1) : []));
+    return { repositories, evicted, budget };
   }
 
   #open({ clusterId, volumeId, held }: ResticRepository, create = false): Snapshot[] {
@@ -115,8 +127,14 @@ export class FakeNodes {
     'freeze-measure': () => ({ bytes: 0 }),
     'freeze-refresh': (request, node) => this.freezer.refresh(request, node),
     'freeze-clean': (request, node) => this.freezer.clean(request, node),
-    'holder-measure': (_request, node) => this.#measure(node),
-    'holder-remove': ({ id }, node) => ({ wasThere: this.repositories.delete(`${node}:${id}`) }),
+    'holder-measure': ({ evictable = [] }, node) => {
+      this.#permits.set(node, evictable);
+      return this.#measure(node);
+    },
+    'holder-remove': ({ id }, node) => {
+      for (const index of [this.repositories, this.#evicted]) index.delete(`${node}:${id}`);
+      return {};
+    },
     'backup-prune': ({ repository, forget }) => {
       const snapshots = this.#open(repository);
       snapshots.splice(0, Infinity, ...snapshots.filter(({ snapshot }) => !forget.includes(snapshot)));

@@ -40,6 +40,7 @@ export interface NodeDescriptionInput {
   'data_path_mtu'?: (number);
   'faults'?: (_swarm_v1_NodeFaultInput)[];
   'write_records'?: (_swarm_v1_WriteRecordInput)[];
+  'backups_evicted_at'?: (string);
 }
 
 export interface NodeDescription {
@@ -69,4 +70,5 @@ export interface NodeDescription {
   'data_path_mtu': (number);
   'faults': (_swarm_v1_NodeFault)[];
   'write_records': (_swarm_v1_WriteRecord)[];
+  'backups_evicted_at': (string);
 }
