@@ -9,6 +9,7 @@ import { APP, createAppSpec, UpgradeWorld } from './testing/upgrade-world.js';
 await prepareVirtualTime();
 
 const CONSENT = { accepted: { values: ['EMPTY_DATA', 'OLDER_DATA'] }, skip_backup: true };
+const EARLIER_IMAGE_CONSENT = { ...CONSENT, accepted: { values: [...CONSENT.accepted.values, 'EARLIER_IMAGE'] } };
 const OTHER = { mounts: ['shop_other'] };
 
 const listCodes = (world: UpgradeWorld, ...specs: ServiceSpec[]): string[] =>
@@ -46,7 +47,7 @@ test('a restore does not take back the image of storage that its set lacks', asy
   assert.deepEqual([world.listRunning(), listCodes(world, createAppSpec('1'))], [['app:1'], []]);
   assert.deepEqual(listCodes(world, createAppSpec('1', OTHER)), ['EARLIER_IMAGE']);
 
-  await world.deploy([createAppSpec('1', OTHER)], { ...CONSENT, accepted: { values: ['EARLIER_IMAGE'] } });
+  await world.deploy([createAppSpec('1', OTHER)], EARLIER_IMAGE_CONSENT);
   assert.deepEqual([listCodes(world, createAppSpec('1', OTHER)), listCodes(world, createAppSpec('1'))], [[], []]);
 });
 
@@ -64,7 +65,7 @@ test('an app that is declared to convert data is asked about the volume that its
   ];
   const world = await UpgradeWorld.open(createStack('2', 'shop_first'));
   await world.deploy(createStack('2', 'shop_second'), CONSENT);
-  await world.deploy(createStack('1', 'shop_second'), { ...CONSENT, accepted: { values: ['EARLIER_IMAGE'] } });
+  await world.deploy(createStack('1', 'shop_second'), EARLIER_IMAGE_CONSENT);
   assert.deepEqual(listCodes(world, ...createStack('1', 'shop_second')), []);
   assert.deepEqual(listCodes(world, ...createStack('1', 'shop_first')), ['EARLIER_IMAGE']);
 });
