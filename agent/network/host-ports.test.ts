@@ -23,19 +23,19 @@ async function startNode(t: TestContext) {
   return {
     stateDir,
     /** Each socket is "PROTOCOL ADDRESS:PORT PROGRAM". */
-    listen(...listeners: string[]): void {
+    listen: (...listeners: string[]): void => {
       sockets = listeners.map((each) => each.replace(/ (\S+) (\S+)/, ' LISTEN 0 1 $1 *:* users:(("$2",pid=1,fd=3))'));
     },
-    async receive(kind: 'full' | 'increment', ...update_ports: PublishedPortInput[]): Promise<void> {
+    receive: async (kind: 'full' | 'increment', ...update_ports: PublishedPortInput[]): Promise<void> => {
       networks.update(changesOf({ ...(kind === 'full' && WEB), update_ports }), kind);
       await networks.waitUntilSettled();
     },
-    async pass(minutes: number): Promise<void> {
+    pass: async (minutes: number): Promise<void> => {
       await networks.check();
       await clock.advance(minutes * MINUTE);
       await networks.check();
     },
-    async restart(whileStopped?: () => Promise<void>): Promise<void> {
+    restart: async (whileStopped?: () => Promise<void>): Promise<void> => {
       await networks.close();
       await whileStopped?.();
       networks = await open(callbacks);
