@@ -69,8 +69,8 @@ export const datasetMutations: readonly DatasetMutation[] = [
   {
     title: 'ignore a consent that comes without a change',
     file: 'manager/rules/datasets/changes.ts',
-    find: 'binding || findAwaitedData(view, stored).length > 0',
-    replace: 'binding',
+    find: 'rebinding || findAwaitedData(view, stored).length > 0',
+    replace: 'rebinding',
     rule: 'way out',
     scope: 'return',
   },
