@@ -74,6 +74,11 @@ KEY_FILE = ${FOLDER}/key.pem
     return (statuses ?? []).map(({ context, status, description }) => `${context} ${status}: ${description}`).sort();
   }
 
+  /** Returns the one state that Gitea makes of all statuses of the commit. */
+  async readCombinedState(commit: string): Promise<string> {
+    return ((await this.#call(`/repos/${REPOSITORY}/commits/${commit}/status`)) as { state: string }).state;
+  }
+
   async #call(path: string, body?: object): Promise<unknown> {
     const data = body ? "--header 'content-type: application/json' --data @-" : '';
     const curl = `curl -sS --fail-with-body --cacert ../cert.pem --user ${LOGIN} ${data} ${this.#origin}/api/v1${path}`;

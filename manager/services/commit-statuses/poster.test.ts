@@ -68,6 +68,14 @@ test('GitLab shows each state, although it refuses to repeat one or to return to
   assert.equal((await post('succeeded')).outcome, 'failed');
 });
 
+test('a status at GitLab ends in the pipeline in which it began', async (t) => {
+  const server = await new MockGitLab(clock).listen(t);
+  await connect(server)('running');
+  server.latestPipeline++;
+  await connect(server)('succeeded');
+  assert.deepEqual([...server.shown], [[KEY, 'success: Text']]);
+});
+
 test('two stacks of one repository have two statuses', async (t) => {
   for (const Mock of [MockGitHub, MockGitLab]) {
     const server = await new Mock(clock).listen(t);
@@ -117,7 +125,7 @@ test("a rate limit lasts as long as the server says, by the server's own clock",
     [403, { message: 'You have exceeded a secondary rate limit' }, { 'retry-after': '120' }],
     [403, { message: 'You have exceeded a secondary rate limit' }],
   );
-  github.allowance = gitlab.allowance = 1;
+  [github.allowance, gitlab.allowance] = [1, 2];
   const results = [];
   for (const server of [github, github, github, github, gitlab, gitlab]) results.push(await summarize(server));
   assert.deepEqual(results, [

@@ -58,7 +58,7 @@ const gitea: GitProvider = {
   probePath: '/version',
   recognizes: ({ status, body }) =>
     (status === 200 && /^\{\s*"version"\s*:/.test(body)) || (status === 403 && /only signed in user/i.test(body)),
-  post: postLikeGitHub('warning'),
+  post: postLikeGitHub('skipped'),
 };
 
 const GITLAB_STATES: Readonly<Record<CommitStatus['state'], string>> = {
@@ -77,12 +77,20 @@ const gitlab: GitProvider = {
   probePath: '/version',
   recognizes: ({ status, headers, body }) =>
     status === 401 && ('x-gitlab-meta' in headers || /^\{\s*"message"\s*:\s*"401 Unauthorized"/.test(body)),
-  /** A status is a job, which can neither repeat its state nor return to `pending`. After its end, another begins. */
+  /**
+   * A status is a job, which can neither repeat its state nor return to `pending`. After its end, another begins. Without
+   * `pipeline_id`, it joins the commit's latest pipeline, and a job in an earlier one would run for ever.
+   */
   async post({ url, repository }, { commit, state, description, name, branch }, send) {
+    const project = `${url}/projects/${encodeURIComponent(repository.join('/'))}`;
+    const query = new URLSearchParams({ name, ref: branch, per_page: '1' });
+    const earlier = await send({ url: `${project}/repository/commits/${commit}/statuses?${query}` });
+    if (earlier.status !== 200) return earlier;
+    const pipelineId = /"pipeline_id":\s*(\d+)/.exec(earlier.body)?.[1];
     const postState = (next: CommitStatus['state']): Promise<GitApiResponse> =>
       send({
-        url: `${url}/projects/${encodeURIComponent(repository.join('/'))}/statuses/${commit}`,
-        body: { state: GITLAB_STATES[next], name, description, ref: branch },
+        url: `${project}/statuses/${commit}`,
+        body: { state: GITLAB_STATES[next], name, description, ref: branch, pipeline_id: pipelineId },
       });
     const response = await postState(state);
     if (response.status !== 400 || !response.body.includes('Cannot transition status')) return response;

@@ -121,12 +121,14 @@ const REFUSED_TRANSITIONS: Readonly<Record<string, readonly string[]>> = {
 /** GitLab in the folder /gitlab of its server, with the project acme/web/shop. */
 export class MockGitLab extends MockGitServer {
   protected readonly period = 60_000;
+  /** A status without `pipeline_id` joins this one. Only the first pipeline's statuses have keys without a prefix. */
+  latestPipeline = 1;
 
   protected answer(request: MockRequest): MockAnswer {
     if (!request.path.startsWith('/gitlab/api/v4/')) return [404, '<html>Not Found</html>'];
     if (!Object.values(TOKENS).includes(request.token ?? '')) return [401, { message: '401 Unauthorized' }];
     const { remaining, reset } = this.countRequest();
-    if (remaining >= 0) return this.#createStatus(request);
+    if (remaining >= 0) return request.method === 'GET' ? this.#listStatuses(request) : this.#createStatus(request);
     const retryAfter = reset - Math.floor(this.now / 1000);
     return [
       429,
@@ -135,18 +137,27 @@ export class MockGitLab extends MockGitServer {
     ];
   }
 
+  #listStatuses({ path }: MockRequest): MockAnswer {
+    const { pathname, searchParams } = new URL(path, this.origin);
+    const [, commit] = /^\/gitlab\/api\/v4\/projects\/acme%2Fweb%2Fshop\/repository\/commits\/(\w+)\/statuses$/.exec(pathname) ?? [];
+    if (commit === undefined || commit === UNKNOWN_COMMIT) return [404, { message: '404 Commit Not Found' }];
+    const keys = [...this.shown.keys()].filter((key) => key.endsWith(`${commit} ${searchParams.get('name')}`));
+    return [200, keys.map((key) => ({ pipeline_id: Number(/^#(\d+)/.exec(key)?.[1] ?? 1) }))];
+  }
+
   #createStatus({ method, path, token, json }: MockRequest): MockAnswer {
-    const { state = '', description = '', name = 'default' } = json;
+    const { state = '', description = '', name = 'default', pipeline_id = this.latestPipeline } = json;
     const [, commit] = /^\/gitlab\/api\/v4\/projects\/acme%2Fweb%2Fshop\/statuses\/(\w+)$/.exec(path) ?? [];
     if (token !== TOKENS.write) return [403, { error: 'insufficient_scope' }];
     if (method !== 'POST' || commit === undefined) return [404, { message: '404 Project Not Found' }];
     if (commit === UNKNOWN_COMMIT) return [404, { message: '404 Commit Not Found' }];
     const refused = REFUSED_TRANSITIONS[state];
     if (!refused || description.length > 255 || name.length > 255) return [400, { error: 'a parameter is invalid' }];
-    const before = this.shown.get(`${commit} ${name}`)?.split(':')[0] ?? '';
+    const key = `${Number(pipeline_id) === 1 ? '' : `#${pipeline_id} `}${commit} ${name}`;
+    const before = this.shown.get(key)?.split(':')[0] ?? '';
     const event = { pending: 'enqueue', running: 'run' }[state] ?? 'skip';
     if (refused.includes(before)) return [400, { message: `Cannot transition status via :${event} from :${before}` }];
-    this.shown.set(`${commit} ${name}`, `${state}: ${description}`);
+    this.shown.set(key, `${state}: ${description}`);
     return [201, { status: state }];
   }
 }
