@@ -112,6 +112,14 @@ test("the token is given when the server asks, and after a redirect only to the 
   await assert.rejects(server.find({ url, token }), { message: /no repository with https/ });
 });
 
+test('the token is given if only the second request is refused, and a pause is passed on', async (t) => {
+  const server = await startServer(t);
+  server.intercept = (request, response) => request.method === 'POST' && requireLogin(request, response);
+  assert.equal(await server.find({ token: 't0ken' }), server.head);
+  server.intercept = (_request, response) => response.writeHead(429, { 'Retry-After': '90' }).end();
+  await assert.rejects(server.find(), ({ cause }) => cause.retryAfter === 90_000 && !cause.isLogin);
+});
+
 test("the host's authorities count from when they are installed, unless the stack has its own", async (t) => {
   const server = await startServer(t);
   const { ca: otherCa } = await serverCertificate('localhost');

@@ -11,6 +11,8 @@ import type { Clock, Millis } from '../../lib/clock.js';
 import { getErrorMessage, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { runWithTimeout } from '../../lib/timeout.js';
+import { parseRetryAfterHeader } from '../../manager/monitoring/channels/http.js';
+import { GitRefusal } from '../../manager/services/follows/runner.js';
 import { findTokenUser, parseGitRemote } from '../../model/follow/remote.js';
 import type { StackFollow } from '../../proto/types.js';
 import { encodePacket, FLUSH_PACKET, DELIMITER_PACKET, readPackets } from './packets.js';
@@ -29,7 +31,10 @@ interface Connection {
   signal: AbortSignal;
   /** The repository, after any redirects. */
   base: string;
-  authorization: string | undefined;
+  /** The stack's server, and the login that only it gets. "": the stack has no token. */
+  own: { origin: string; authorization: string };
+  isLoginNeeded: boolean;
+  now: Millis;
 }
 
 export class HttpsRefs {
@@ -48,7 +53,7 @@ export class HttpsRefs {
   async find(follow: StackFollow, ref: string, signal: AbortSignal): Promise<string | undefined> {
     const agent = this.#getAgent(follow.spec.ca_certificate || (await this.#readSystemCas()));
     return runWithTimeout(this.#clock, { ms: limits.follow_poll_ms, signal }, (limited) =>
-      findRef(follow, ref, { agent, signal: limited }).catch((error: unknown) => {
+      findRef(follow, ref, { agent, signal: limited, now: this.#clock.now() }).catch((error: unknown) => {
         signal.throwIfAborted();
         const cause = error instanceof AggregateError ? (error.errors[0] as unknown) : error;
         // Node.js advises a flag of its own for an unknown authority.
@@ -56,7 +61,7 @@ export class HttpsRefs {
         throw swarmError(
           'GIT_UNREACHABLE',
           { what: follow.spec.url, detail: summarizeOutput(text) },
-          { cause: new Error(text) },
+          { cause: error instanceof GitRefusal ? error : new Error(text) },
         );
       }),
     );
@@ -86,11 +91,11 @@ export class HttpsRefs {
 async function findRef(
   follow: StackFollow,
   ref: string,
-  options: Pick<Connection, 'agent' | 'signal'>,
+  options: Pick<Connection, 'agent' | 'signal' | 'now'>,
 ): Promise<string | undefined> {
   const { connection, response } = await discover(follow, options);
   let [isVersion2, format] = [false, ''];
-  for await (const line of readLines(response, 'advertisement')) {
+  for await (const line of readLines(connection, response, 'advertisement')) {
     if (line === 'version 2') isVersion2 = true;
     else if (line.startsWith('object-format=')) format = encodePacket(line);
     // Leaving early spares the download of the pull requests and tags, which come after the branches.
@@ -105,8 +110,8 @@ async function findRef(
     FLUSH_PACKET,
   ];
   let head: string | undefined;
-  for await (const line of readLines(await send(connection, '/git-upload-pack', body.join('')), 'result'))
-    head ??= matchRef(line, ref);
+  const result = await sendWithLogin(connection, '/git-upload-pack', body.join(''));
+  for await (const line of readLines(connection, result, 'result')) head ??= matchRef(line, ref);
   return head;
 }
 
@@ -115,43 +120,51 @@ function matchRef(line: string, ref: string): string | undefined {
   return name === ref && OBJECT_ID.test(id) ? id : undefined;
 }
 
-/** Gives the token only when it is asked for, and only to the server of the stack's URL. */
 async function discover(
   { spec, credentials }: StackFollow,
-  options: Pick<Connection, 'agent' | 'signal'>,
+  options: Pick<Connection, 'agent' | 'signal' | 'now'>,
 ): Promise<{ connection: Connection; response: IncomingMessage }> {
   const { origin, pathname } = new URL(spec.url);
   const token = credentials?.token ?? '';
-  const connection: Connection = { ...options, base: origin + pathname.replace(/\/+$/, ''), authorization: undefined };
-  for (let redirects = 0; redirects <= REDIRECTS_MAX;) {
-    const response = await send(connection, DISCOVERY_PATH);
+  const login = Buffer.from(`${findTokenUser(parseGitRemote(spec.url))}:${token}`).toString('base64');
+  const own = { origin, authorization: token && `Basic ${login}` };
+  const connection: Connection = { ...options, own, base: origin + pathname.replace(/\/+$/, ''), isLoginNeeded: false };
+  for (let redirects = 0; redirects <= REDIRECTS_MAX; redirects++) {
+    const response = await sendWithLogin(connection, DISCOVERY_PATH);
     const { statusCode = 0, headers } = response;
-    const isOwnServer = new URL(connection.base).origin === origin;
-    if (statusCode === 401 && isOwnServer && token !== '' && connection.authorization === undefined) {
-      connection.authorization = `Basic ${Buffer.from(`${findTokenUser(parseGitRemote(spec.url))}:${token}`).toString('base64')}`;
-      await readText(response);
-    } else if (statusCode >= 300 && statusCode < 400 && headers.location !== undefined) {
-      await readText(response);
-      const target = new URL(headers.location, connection.base + DISCOVERY_PATH);
-      const path = target.pathname + target.search;
-      if (target.protocol !== 'https:' || !path.endsWith(DISCOVERY_PATH))
-        throw new Error(
-          `the server redirects to ${target.origin}${target.pathname}, which is no repository with https://`,
-        );
-      connection.base = target.origin + path.slice(0, -DISCOVERY_PATH.length);
-      if (target.origin !== origin) connection.authorization = undefined;
-      redirects++;
-    } else return { connection, response };
+    if (statusCode < 300 || statusCode >= 400 || headers.location === undefined) return { connection, response };
+    await readText(response);
+    const target = new URL(headers.location, connection.base + DISCOVERY_PATH);
+    const path = target.pathname + target.search;
+    if (target.protocol !== 'https:' || !path.endsWith(DISCOVERY_PATH))
+      throw new Error(`the server redirects to ${target.origin}${target.pathname}, which is no repository with https://`);
+    connection.base = target.origin + path.slice(0, -DISCOVERY_PATH.length);
   }
   throw new Error('the server redirects in a circle');
 }
 
+const findLogin = ({ base, own }: Connection): string => (new URL(base).origin === own.origin ? own.authorization : '');
+
+/**
+ * Gives the token only after a refusal, so that an expired one does no harm at a public repository. A server may refuse
+ * any request without a login, also for its rate limit.
+ */
+async function sendWithLogin(connection: Connection, path: string, body?: string): Promise<IncomingMessage> {
+  const response = await send(connection, path, body);
+  const isRefused = [401, 403, 429].includes(response.statusCode ?? 0);
+  if (!isRefused || connection.isLoginNeeded || findLogin(connection) === '') return response;
+  await readText(response);
+  connection.isLoginNeeded = true;
+  return send(connection, path, body);
+}
+
 /** Repeats the request if the server has closed an idle connection at the same moment. */
 async function send(connection: Connection, path: string, body?: string): Promise<IncomingMessage> {
-  const { agent, signal, base, authorization } = connection;
+  const { agent, signal, base, isLoginNeeded } = connection;
+  const authorization = isLoginNeeded ? findLogin(connection) : '';
   const headers = {
     ...HEADERS,
-    ...(authorization !== undefined && { Authorization: authorization }),
+    ...(authorization !== '' && { Authorization: authorization }),
     ...(body !== undefined && {
       'Content-Type': 'application/x-git-upload-pack-request',
       Accept: 'application/x-git-upload-pack-result',
@@ -169,14 +182,16 @@ async function send(connection: Connection, path: string, body?: string): Promis
   }
 }
 
-async function* readLines(response: IncomingMessage, kind: 'advertisement' | 'result'): AsyncGenerator<string, void> {
+async function* readLines({ now }: Connection, response: IncomingMessage, kind: 'advertisement' | 'result'): AsyncGenerator<string, void> {
   const { statusCode, headers } = response;
   const type = headers['content-type']?.split(';')[0]?.trim().toLowerCase();
   if (statusCode === 200 && type === `application/x-git-upload-pack-${kind}`) return yield* readPackets(response);
   const text = await readText(response);
   if (statusCode === 200) throw new Error('the server answers, but not as a git server does');
   const reason = statusCode === 401 ? 'Authentication failed' : 'the server has refused';
-  throw new Error(`${reason} (HTTP ${statusCode})${type === 'text/plain' && text.trim() !== '' ? `: ${text}` : ''}`);
+  const detail = type === 'text/plain' && text.trim() !== '' ? `: ${text}` : '';
+  const hints = { isLogin: statusCode === 401, retryAfter: parseRetryAfterHeader(response, now) ?? 0 };
+  throw new GitRefusal(`${reason} (HTTP ${statusCode})${detail}`, hints);
 }
 
 /** Reads a short answer to its end, so that the connection serves the next request. */

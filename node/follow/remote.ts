@@ -1,10 +1,9 @@
 /** Asks a repository's server with git. Credentials are in files only while git runs, and never in its arguments. */
-import { hash } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Millis } from '../../lib/clock.js';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
+import { GitRefusal } from '../../manager/services/follows/runner.js';
 import { computeKeyFingerprint, findTokenUser, parseGitRemote } from '../../model/follow/remote.js';
 import type { StackFollow } from '../../proto/types.js';
 import { createTooLargeError, GIT_ENV, type CheckoutFolders } from './checkout.js';
@@ -29,8 +28,7 @@ const SSH_COMMAND = [
 ].join(' -o ');
 /** A poll with a new connection costs a key exchange, and a login in the server's log, which firewalls count. */
 const SHARED_CONNECTION_OPTIONS = ['ControlMaster=auto', 'ControlPersist=30', 'ServerAliveCountMax=1'];
-/** After this time, a poll logs in again, and so notices a revoked key. */
-const CONNECTION_LIFETIME: Millis = 600_000;
+const REFUSED_KEY = /Permission denied \(/;
 const CHANGED_HOST_KEY = /^The fingerprint for the \S+ key sent by the remote host is\s+(SHA256:[\w+/]+)/m;
 
 export const getBranchRef = ({ spec }: StackFollow): string => `refs/heads/${spec.branch}`;
@@ -49,13 +47,10 @@ export class RemoteBranch {
     this.#signal = signal;
   }
 
-  /** For SSH. Returns undefined if the repository has no such branch. */
-  async findHead(): Promise<string | undefined> {
-    const { id, created_at, checks_requested, spec } = this.#follow;
+  /** For SSH, by the shared connection `socket`. Returns undefined if the repository has no such branch. */
+  async findHead(socket: string): Promise<string | undefined> {
+    const { spec } = this.#follow;
     const ref = getBranchRef(this.#follow);
-    // Each change of the settings requests a check, and a check that a user waits for tests the login too.
-    const period = Math.floor(this.#host.clock.monotonic() / CONNECTION_LIFETIME);
-    const socket = hash('sha256', JSON.stringify([id, created_at, checks_requested, period])).slice(0, 16);
     // Git filters by the pattern itself. Only the option keeps the server from sending all pull requests and tags.
     const result = await this.#runGit(['ls-remote', '--heads', '--', spec.url, ref], {
       timeout: limits.follow_poll_ms,
@@ -120,7 +115,7 @@ export class RemoteBranch {
     if (result.code === NOT_FOUND_CODE) return createMissingProgramError('git', 'git');
     const { id: stack, spec, host_key: pinned } = this.#follow;
     const { protocol, host } = parseGitRemote(spec.url);
-    const options = { cause: new Error(result.stderr) };
+    const options = { cause: new GitRefusal(result.stderr, { isLogin: REFUSED_KEY.test(result.stderr) }) };
     const found = protocol === 'ssh' ? CHANGED_HOST_KEY.exec(result.stderr)?.[1] : undefined;
     if (found === undefined)
       return swarmError('GIT_UNREACHABLE', { what: spec.url, detail: describeFailure(result) }, options);

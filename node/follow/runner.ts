@@ -22,6 +22,7 @@ import { KeptRepositories } from './kept-repositories.js';
 import { removeFolder, runProgram, type ProgramHost } from './programs.js';
 import { getBranchRef, RemoteBranch } from './remote.js';
 import { generateDeployKey, scanHostKeys } from './ssh-keys.js';
+import { SshSockets } from './ssh-sockets.js';
 
 export interface HostFollowRunnerOptions extends ProgramHost, DeployClientApis {
   swarm: readonly string[];
@@ -56,6 +57,7 @@ export class HostFollowRunner implements FollowRunner {
   readonly liveLogs = new LiveLogs();
   readonly #options: HostFollowRunnerOptions;
   readonly #httpsRefs: HttpsRefs;
+  readonly #sshSockets = new SshSockets();
   readonly #repositories: KeptRepositories;
 
   constructor(options: HostFollowRunnerOptions) {
@@ -82,12 +84,13 @@ export class HostFollowRunner implements FollowRunner {
     const { url, branch } = follow.spec;
     const head = await (parseGitRemote(url).protocol === 'https'
       ? this.#httpsRefs.find(follow, getBranchRef(follow), signal)
-      : this.#withPrivateFolder((folder) => new RemoteBranch(this.#options, follow, folder, signal).findHead()));
+      : this.#withPrivateFolder((folder) => new RemoteBranch(this.#options, follow, folder, signal).findHead(this.#sshSockets.choose(follow, this.#options.clock.monotonic()))));
     if (head === undefined) throw swarmError('GIT_BRANCH_MISSING', { url, branch, stack: follow.id });
     return head;
   }
 
   keepRepositories(stacks: ReadonlySet<string>): Promise<void> {
+    this.#sshSockets.retain(stacks);
     return this.#repositories.keepOnly(stacks);
   }
 

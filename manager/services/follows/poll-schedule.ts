@@ -4,6 +4,7 @@ import { limits } from '../../../lib/limits.js';
 import { parseGitRemote } from '../../../model/follow/remote.js';
 import { isCheckRequested } from '../../../model/follow/state.js';
 import type { StackFollow } from '../../../proto/types.js';
+import type { GitRefusal } from './runner.js';
 
 const ACTIVE_INTERVAL: Millis = limits.follow_interval_ms_min;
 const QUIET_INTERVAL: Millis = 15_000;
@@ -20,6 +21,13 @@ const SWARM_GAP: Millis = 250;
 const SERVER_POLLS_MAX = 3;
 /** How long a server that has failed is polled less often. A firewall's rate limit would otherwise be hit again and again. */
 const SLOWDOWN_TIME: Millis = HOUR;
+/**
+ * The fail2ban jail in Gitea's manual bans an address for ten refused logins in an hour. The first few are repeated
+ * soon, since a user is usually about to add the key.
+ */
+const REFUSED_LOGINS = { window: HOUR, quickTries: 5, quickGap: MINUTE, slowGap: 15 * MINUTE };
+/** A server's `Retry-After` counts up to this time. */
+const RETRY_AFTER_MAX: Millis = HOUR;
 /** How often a stack polls with its own credentials, while the polls of other stacks tell it the head. */
 const OWN_POLL_INTERVAL: Millis = 10 * MINUTE;
 
@@ -39,6 +47,7 @@ interface StackPolls {
   /** On the wall clock. */
   requestedAt: Millis;
   hasFailed: boolean;
+  isLoginRefused: boolean;
 }
 
 interface ServerPolls {
@@ -47,6 +56,9 @@ interface ServerPolls {
   /** In a row, of any stack. */
   failures: number;
   slowdown: { interval: Millis; until: Millis };
+  /** The times of the latest ones, of any stack. */
+  refusedLogins: Millis[];
+  retryAt: Millis;
 }
 
 /** Activity is a commit, its result, or a user's request. Only the leader that has served a request knows its time. */
@@ -63,6 +75,11 @@ function computePollInterval(follow: StackFollow, requestedAt: Millis, now: Mill
 function getServerKey({ spec }: StackFollow): string {
   const { host, port } = parseGitRemote(spec.url);
   return `${host} ${port}`;
+}
+
+function findNextLoginTime({ refusedLogins }: ServerPolls): Millis {
+  const { quickTries, quickGap, slowGap } = REFUSED_LOGINS;
+  return (refusedLogins.at(-1) ?? -Infinity) + (refusedLogins.length < quickTries ? quickGap : slowGap);
 }
 
 export class PollSchedule {
@@ -90,6 +107,8 @@ export class PollSchedule {
         stack.lastStart + interval,
         server.lastStart + Math.min(SERVER_GAP * 2 ** server.failures, QUIET_INTERVAL),
         this.#lastStart + SWARM_GAP,
+        server.retryAt,
+        stack.isLoginRefused ? findNextLoginTime(server) : -Infinity,
       );
       const lateness = (time.monotonic - stack.lastStart) / interval;
       if (start > time.monotonic) wait = Math.min(wait, Math.ceil(start - time.monotonic));
@@ -134,6 +153,15 @@ export class PollSchedule {
     }
     server.failures = result === 'failed' ? server.failures + 1 : 0;
     stack.hasFailed = result !== 'found';
+    if (result !== 'failed') stack.isLoginRefused = false;
+  }
+
+  recordRefusal(follow: StackFollow, { isLogin, retryAfter }: GitRefusal, at: Millis): void {
+    const server = this.#getServer(follow);
+    server.retryAt = at + Math.min(retryAfter, RETRY_AFTER_MAX);
+    if (!isLogin) return;
+    this.#getStack(follow).isLoginRefused = true;
+    server.refusedLogins = [...server.refusedLogins.filter((time) => at - time <= REFUSED_LOGINS.window), at];
   }
 
   hasLastPollFailed(follow: StackFollow): boolean {
@@ -152,7 +180,7 @@ export class PollSchedule {
     const known = this.#stacks.get(id);
     if (known?.createdAt === createdAt) return known;
     const stack = {
-      ...{ createdAt, checksServed: -1, hasFailed: false },
+      ...{ createdAt, checksServed: -1, hasFailed: false, isLoginRefused: false },
       ...{ lastStart: -Infinity, lastOwnStart: -Infinity, requestedAt: -Infinity },
     };
     this.#stacks.set(id, stack);
@@ -161,7 +189,7 @@ export class PollSchedule {
 
   #getServer(follow: StackFollow): ServerPolls {
     return this.#servers.getOrInsertComputed(getServerKey(follow), () => ({
-      ...{ lastStart: -Infinity, running: 0, failures: 0 },
+      ...{ lastStart: -Infinity, running: 0, failures: 0, refusedLogins: [], retryAt: -Infinity },
       slowdown: { interval: 0, until: -Infinity },
     }));
   }

@@ -10,8 +10,9 @@ import type { FollowSpec, StackFollow } from '../../../proto/types.js';
 import { storeWith } from '../../testing/store.js';
 import { BranchPoller } from './poller.js';
 import { updateFollow, withCheckRequest } from './record.js';
+import { GitRefusal } from './runner.js';
 
-type Answer = 'head' | 'refusal' | 'silence';
+type Answer = 'head' | 'refusal' | 'silence' | GitRefusal;
 
 /** The stacks are named by their numbers, and their last activity was `quietFor` ago. */
 async function startPoller(specs: readonly Partial<FollowSpec>[], quietFor: Millis = 0) {
@@ -48,7 +49,7 @@ async function startPoller(specs: readonly Partial<FollowSpec>[], quietFor: Mill
     const answer = world.answer(stack);
     await sleep(clock, answer === 'silence' ? 30_000 : 100, signal);
     if (answer === 'head') return 'head';
-    throw swarmError('GIT_UNREACHABLE', { what: 'the branch', detail: answer });
+    throw swarmError('GIT_UNREACHABLE', { what: 'the branch', detail: String(answer) }, { cause: answer });
   };
   new BranchPoller({
     ...{ store, clock, random: new SeededRandom(1), log: silentLog, onFatal: (error) => assert.ifError(error) },
@@ -136,6 +137,26 @@ test('one failed poll is not stored, and a lasting refusal is asked once a minut
   const gaps = listGaps(world.polls);
   assertEvery(gaps.slice(1), (gap) => gap >= 10);
   assert.equal(gaps.at(-1), 60);
+});
+
+test('refused keys stay below ten logins in any hour, and delay no stack whose key works', async () => {
+  const world = await startPoller(repeat(3, () => ({})));
+  world.answer = (stack) => (stack === '2' ? 'head' : new GitRefusal('denied', { isLogin: true }));
+  await world.pass(4 * HOUR);
+  const refused = world.polls.filter(({ stack }) => stack !== '2');
+  assertEvery(refused, ({ at }) => refused.filter((other) => other.at >= at && other.at <= at + HOUR).length < 10);
+  assertEvery(listGaps(world.heads), (gap) => gap <= 30);
+  world.answer = () => 'head';
+  await world.change('0', withCheckRequest);
+  await world.pass(1000);
+  assert.ok(world.heads.some(({ stack }) => stack === '0'));
+});
+
+test('a server that asks for a pause gets no poll in it', async () => {
+  const world = await startPoller(repeat(3, () => ({})));
+  world.answer = () => (world.polls.length === 1 ? new GitRefusal('limited', { retryAfter: 2 * MINUTE }) : 'head');
+  await world.pass(3 * MINUTE);
+  assert.ok(listGaps(world.polls)[0]! >= 120);
 });
 
 test('a server that refuses all stacks gets a poll every 15 s', async () => {

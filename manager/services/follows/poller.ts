@@ -15,7 +15,7 @@ import type { StoreEventHandlers } from '../../store/watches.js';
 import { withFetchFailure } from './decide.js';
 import { PollSchedule } from './poll-schedule.js';
 import { updateFollow } from './record.js';
-import type { FollowRunner } from './runner.js';
+import { GitRefusal, type FollowRunner } from './runner.js';
 
 /** The stacks share their limits, so one pass decides for all. */
 const KEY = 'polls';
@@ -93,6 +93,7 @@ export class BranchPoller extends KeyedLoop<BranchPollerOptions> {
       const error = cause instanceof SwarmError ? cause : swarmError('INTERNAL', { detail: getErrorMessage(cause) });
       const result = error.code === 'GIT_BRANCH_MISSING' ? 'missing' : 'failed';
       this.#schedule.recordEnd(follow, signal.aborted ? 'cancelled' : result, clock.monotonic());
+      if (error.cause instanceof GitRefusal) this.#schedule.recordRefusal(follow, error.cause, clock.monotonic());
       signal.throwIfAborted();
       return isFailureNews ? this.#storeFailure(follow, error) : undefined;
     }

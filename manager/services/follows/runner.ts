@@ -1,5 +1,6 @@
 /** What following a branch needs from the manager's host: git, ssh, and a client that deploys. */
 import type { Duplex } from 'node:stream';
+import type { Millis } from '../../../lib/clock.js';
 import type { CommitDeployJob, CommitDeployResult } from '../../../model/follow/job.js';
 import type { DeployKeyType, GitRemote } from '../../../model/follow/remote.js';
 import type { GrantHolder } from '../../../proto/rpc/caller.js';
@@ -17,6 +18,20 @@ export interface SshKeyTools {
   generateDeployKey(comment: string, type: DeployKeyType, signal: AbortSignal): Promise<DeployKey>;
   /** Returns the server's keys as "TYPE BASE64", the best first. Throws if there is none. */
   scanHostKeys(remote: GitRemote, signal: AbortSignal): Promise<string[]>;
+}
+
+/** The cause of a failed poll, if the server has said more than that it failed. */
+export class GitRefusal extends Error {
+  /** The server has refused the key or the token. */
+  readonly isLogin: boolean;
+  /** How long the server wants no further request. */
+  readonly retryAfter: Millis;
+
+  constructor(message: string, { isLogin = false, retryAfter = 0 }) {
+    super(message);
+    this.isLogin = isLogin;
+    this.retryAfter = retryAfter;
+  }
 }
 
 /** All methods reject with the reason of `signal` when it is aborted. The `cause` of an error has git's output. */
