@@ -86,7 +86,7 @@ function toOptionalFindings(
   if (verdict === 'untried') return [{ subject, level: 'unknown', found: `cannot try it: ${detail}` }];
   const { impact, tool } = OPTIONAL_PARTS[part];
   const fix = verdict === 'no program' && tool ? adviseTool(packaging, tool) : adviseKernel(part, packaging);
-  return [{ subject, level: 'good', found: `networks work without it, but ${impact}`, fix }];
+  return [{ subject, level: 'limited', found: `networks work without it, but ${impact}`, fix }];
 }
 
 /**

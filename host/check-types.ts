@@ -6,7 +6,7 @@ export interface HostCheckFinding {
   /** What was checked, such as "engine". */
   subject: string;
   /** `bad`: a node cannot work here. `poor`: a part of the node does not work. `unknown`: it was not checked. */
-  level: 'good' | 'unknown' | 'poor' | 'bad';
+  level: 'good' | 'limited' | 'unknown' | 'poor' | 'bad';
   /** What the check has found, as text for users. */
   found: string;
   /** A command that fixes the problem, if there is one. */

@@ -2,8 +2,9 @@
  * Checks whether this host has what a node needs, for `swarm check`. Overlay networks are tested separately, in
  * check-networks.ts. Changes nothing. `HostView` gives access to the host's files, programs and engine.
  *
- * In a finding, `found` is the text for the user. The level `good` means that the check has passed, `bad` that a node
- * cannot work here, `poor` that a part of the node does not work, and `unknown` that the check could not be made.
+ * In a finding, `found` is the text for the user. The level `good` means that the check has passed, `limited` that the
+ * host lacks an optional feature, `poor` that a part of the node does not work, `bad` that a node cannot work here, and
+ * `unknown` that the check could not be made.
  */
 import { getErrorMessage } from '../lib/errors.js';
 import { getImagesFolder, type EngineStorage } from '../engine/images/folder.js';
@@ -157,7 +158,7 @@ const BRIDGE_NAME_OPTION = 'com.docker.network.bridge.name';
 function checkForwarding(view: HostView, firewall: string): HostCheckFinding[] {
   if (!firewall.startsWith('nftables') || view.read('/proc/sys/net/ipv6/conf/all/forwarding') !== '0') return [];
   const found = 'off: tasks in networks with IPv6 cannot run here';
-  return [{ subject: 'forwarding: IPv6', level: 'good', found, fix: 'sysctl -w net.ipv6.conf.all.forwarding=1' }];
+  return [{ subject: 'forwarding: IPv6', level: 'limited', found, fix: 'sysctl -w net.ipv6.conf.all.forwarding=1' }];
 }
 
 /**
@@ -199,7 +200,7 @@ async function checkGit(view: HostView): Promise<HostCheckFinding> {
   if (git.code === 0 && ssh.code === 0) return { subject, level: 'good', found: git.output.trim() };
   const missing = git.code === 0 ? 'ssh' : 'git';
   const found = `as the leader, this host could not follow a branch${missing === 'ssh' ? ' by SSH' : ''}: the program ${missing} is missing`;
-  return { subject, level: 'good', found, fix: adviseTool(view.packaging, missing) };
+  return { subject, level: 'limited', found, fix: adviseTool(view.packaging, missing) };
 }
 
 /** Only builds on this host need BuildKit, and they are refused if it is missing, so a host without it passes. */
@@ -213,7 +214,7 @@ async function checkBuildKit(view: HostView): Promise<HostCheckFinding> {
   if (client === 'buildx') return { subject, level: 'good', found: 'the docker command has the plugin buildx' };
   if (client === 'built-in') return { subject, level: 'good', found: 'built into the docker command' };
   const found = 'this host could not build a Dockerfile with heredocs or RUN --mount: the plugin buildx is missing';
-  return { subject, level: 'good', found, fix: adviseBuildx(view.packaging) };
+  return { subject, level: 'limited', found, fix: adviseBuildx(view.packaging) };
 }
 
 /**
@@ -225,7 +226,7 @@ async function checkWireguard(view: HostView): Promise<HostCheckFinding> {
   const createUnableFinding = (
     reason: string,
     fix: string,
-    level: HostCheckFinding['level'] = 'good',
+    level: HostCheckFinding['level'] = 'limited',
   ): HostCheckFinding => {
     return {
       subject,

@@ -18,6 +18,8 @@ export interface DistributionPackaging {
   command: string;
   /** The package of each tool. */
   tools: Record<Tool, string>;
+  /** What follows the advice for a tool whose package some releases lack. */
+  alternatives?: Partial<Record<Tool, string>>;
   /** The package of the docker command's plugin buildx, for the distribution's own engine. Old releases lack it. */
   buildx: string;
   /** The package of the kernel modules that are not installed with the kernel. It has a version for each kernel. */
@@ -96,6 +98,10 @@ const DNF: PackageManager = {
   name: 'dnf',
   command: 'dnf install',
   modules: 'kernel-modules-extra',
+  alternatives: {
+    wg: ', on RHEL 8 from EPEL',
+    'wireguard-go': ', or on RHEL 8, which lacks it, kmod-wireguard from ELRepo',
+  },
   tools: {
     nft: 'nftables',
     conntrack: 'conntrack-tools',
@@ -197,7 +203,9 @@ export function readPackaging(): DistributionPackaging | undefined {
 
 /** Returns the command that installs a tool, or general advice if the distribution is unknown. */
 export const adviseTool = (packaging: DistributionPackaging | undefined, tool: Tool): string =>
-  packaging ? `${packaging.command} ${packaging.tools[tool]}` : `install the package that has ${tool}`;
+  packaging
+    ? `${packaging.command} ${packaging.tools[tool]}${packaging.alternatives?.[tool] ?? ''}`
+    : `install the package that has ${tool}`;
 
 /** The distribution's package conflicts with those of Docker's own repository. */
 export const adviseBuildx = (packaging: DistributionPackaging | undefined): string =>

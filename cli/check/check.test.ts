@@ -171,7 +171,7 @@ test('check: a docker command without BuildKit passes, and the user learns the p
     const finding = (await checkHost(host({ run }), '/state')).find(({ subject }) => subject === 'buildkit');
     return `${finding?.level}: ${finding?.fix ?? 'nothing to do'}`;
   };
-  assert.match(await check('26.1.5', false), /^good: apt-get install docker-buildx,/);
+  assert.match(await check('26.1.5', false), /^limited: apt-get install docker-buildx,/);
   assert.equal(await check('26.1.5', true), 'good: nothing to do');
   assert.equal(await check('20.10.24', false), 'good: nothing to do');
 });
@@ -291,7 +291,7 @@ test('check: an engine that uses nftables needs its rules and IP forwarding', as
 
   forwards['/proc/sys/net/ipv6/conf/all/forwarding'] = '0';
   const told = (await checkHost(view(later, []), '/state')).find(({ subject }) => subject === 'forwarding: IPv6');
-  assert.deepEqual([told?.level, told?.fix], ['good', 'sysctl -w net.ipv6.conf.all.forwarding=1']);
+  assert.deepEqual([told?.level, told?.fix], ['limited', 'sysctl -w net.ipv6.conf.all.forwarding=1']);
   forwards['/proc/sys/net/ipv4/ip_forward'] = '0';
   forwards['/etc/docker/daemon.json'] = '{ "firewall-backend": "nftables" }';
   const gone = { ...view(later), fetchFromEngine: () => Promise.reject(new Error('connect ENOENT')) };

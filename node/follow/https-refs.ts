@@ -137,7 +137,9 @@ async function discover(
     const target = new URL(headers.location, connection.base + DISCOVERY_PATH);
     const path = target.pathname + target.search;
     if (target.protocol !== 'https:' || !path.endsWith(DISCOVERY_PATH))
-      throw new Error(`the server redirects to ${target.origin}${target.pathname}, which is no repository with https://`);
+      throw new Error(
+        `the server redirects to ${target.origin}${target.pathname}, which is no repository with https://`,
+      );
     connection.base = target.origin + path.slice(0, -DISCOVERY_PATH.length);
   }
   throw new Error('the server redirects in a circle');
@@ -182,7 +184,11 @@ async function send(connection: Connection, path: string, body?: string): Promis
   }
 }
 
-async function* readLines({ now }: Connection, response: IncomingMessage, kind: 'advertisement' | 'result'): AsyncGenerator<string, void> {
+async function* readLines(
+  { now }: Connection,
+  response: IncomingMessage,
+  kind: 'advertisement' | 'result',
+): AsyncGenerator<string, void> {
   const { statusCode, headers } = response;
   const type = headers['content-type']?.split(';')[0]?.trim().toLowerCase();
   if (statusCode === 200 && type === `application/x-git-upload-pack-${kind}`) return yield* readPackets(response);

@@ -84,7 +84,11 @@ export class HostFollowRunner implements FollowRunner {
     const { url, branch } = follow.spec;
     const head = await (parseGitRemote(url).protocol === 'https'
       ? this.#httpsRefs.find(follow, getBranchRef(follow), signal)
-      : this.#withPrivateFolder((folder) => new RemoteBranch(this.#options, follow, folder, signal).findHead(this.#sshSockets.choose(follow, this.#options.clock.monotonic()))));
+      : this.#withPrivateFolder((folder) =>
+          new RemoteBranch(this.#options, follow, folder, signal).findHead(
+            this.#sshSockets.choose(follow, this.#options.clock.monotonic()),
+          ),
+        ));
     if (head === undefined) throw swarmError('GIT_BRANCH_MISSING', { url, branch, stack: follow.id });
     return head;
   }

@@ -115,7 +115,10 @@ test('encrypted networks: packets cannot be read or forged, and a node without e
     await cluster.swarm(...create, '--constraint', 'node.hostname==h3', 'busybox', 'sleep', '1000');
     await cluster.until('it says why', () => /encrypt/.test(cluster.tasks('late')[0]?.status.err ?? ''));
     assert.match(await cluster.swarm('task', 'why', 'late'), /"swarm check" on it says why/);
-    assert.match((await cluster.tryOn('h3', 'check')).stdout, /wireguard +ok +tasks in encrypted networks cannot run/);
+    assert.match(
+      (await cluster.tryOn('h3', 'check')).stdout,
+      /wireguard +limited +tasks in encrypted networks cannot run/,
+    );
     await cluster.lab.must('h3', ['bash', '-c', 'umount "$(command -v wg)"']);
     await cluster.until('it runs', () => cluster.running('late').length === 1);
   });

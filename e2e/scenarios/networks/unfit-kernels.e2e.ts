@@ -39,7 +39,7 @@ test('unfit kernels: a node does without what is optional, and gets no networked
 
   await chapter('swarm check finds what each lacks', async () => {
     const check = async (host: string): Promise<string> => (await cluster.tryOn(host, 'check')).stdout;
-    assert.match(await check('h1'), /^nftables: timeouts +ok +networks work without it, but /m);
+    assert.match(await check('h1'), /^nftables: timeouts +limited +networks work without it, but /m);
     assert.match(await check('h2'), /^vxlan +WARNING +.*Unknown device type/m);
     assert.match(await check('h3'), /^br_netfilter +WARNING +.*to fix it: reboot/m);
   });

@@ -105,12 +105,15 @@ export async function tellAnswers(t: TestContext, cluster: Cluster, managers: st
   });
 
   await chapter('Gitea does not count a commit as failed that a later one has superseded', async () => {
-    const push = (name: string) => gitea.push(name, { 'compose.yaml': formatFile(`${IMAGE}, environment: [A=$${name}]`) });
+    const push = (name: string) =>
+      gitea.push(name, { 'compose.yaml': formatFile(`${IMAGE}, environment: [A=$${name}]`) });
     const superseded = await push('FIRST');
     await expectStatus(superseded, 'pending: Waits for consent (EMPTY_VARIABLE)');
     await push('SECOND');
     let state = '';
-    await until('its status has ended', async () => (state = await gitea.readCombinedState(superseded)) !== 'pending', { everyMs: 1_000 });
+    await until('its status has ended', async () => (state = await gitea.readCombinedState(superseded)) !== 'pending', {
+      everyMs: 1_000,
+    });
     assert.equal(state, 'success');
     assert.match((await gitea.listStatuses(superseded)).join(), / skipped: /);
     await cluster.swarm('stack', 'follow', 'blog', '--stop');

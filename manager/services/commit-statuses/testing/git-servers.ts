@@ -139,7 +139,8 @@ export class MockGitLab extends MockGitServer {
 
   #listStatuses({ path }: MockRequest): MockAnswer {
     const { pathname, searchParams } = new URL(path, this.origin);
-    const [, commit] = /^\/gitlab\/api\/v4\/projects\/acme%2Fweb%2Fshop\/repository\/commits\/(\w+)\/statuses$/.exec(pathname) ?? [];
+    const [, commit] =
+      /^\/gitlab\/api\/v4\/projects\/acme%2Fweb%2Fshop\/repository\/commits\/(\w+)\/statuses$/.exec(pathname) ?? [];
     if (commit === undefined || commit === UNKNOWN_COMMIT) return [404, { message: '404 Commit Not Found' }];
     const keys = [...this.shown.keys()].filter((key) => key.endsWith(`${commit} ${searchParams.get('name')}`));
     return [200, keys.map((key) => ({ pipeline_id: Number(/^#(\d+)/.exec(key)?.[1] ?? 1) }))];
