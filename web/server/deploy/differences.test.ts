@@ -34,6 +34,20 @@ test('variables: the field has the syntax of .env, keeps odd values, and hides p
   assert.ok(containerOf('shop_web').env.includes('URL=s3cret'));
 });
 
+test('variables: a hidden value stays hidden under another name, in the plan and in the field', async (t) => {
+  const { folder, open, plan, deploy } = await startEditor(t);
+  const files = { 'compose.yaml': web('environment: [DB_PASSWORD, A]'), '.env': 'DB_PASSWORD=s3cret\nA=one\n' };
+  await folder(files)('deploy shop');
+  const upload = { ...(await open()), variables: 'DB_PASSWORD=(hidden)\nA=x${DB_PASSWORD}' };
+  const shown = JSON.stringify(await plan(edit(upload, 'environment:', 'user: "${DB_PASSWORD}", environment:')));
+  assert.doesNotMatch(shown, /s3cret/);
+  assert.match(shown, /x\(hidden\)/);
+  await assert.rejects(plan(edit(upload, 'environment:', 'ports: ["${DB_PASSWORD}"], environment:')), /\(hidden\)/);
+  await deploy(upload);
+  assert.doesNotMatch(JSON.stringify(await open()), /s3cret/);
+  assert.equal((await plan(await open())).isNothing, true);
+});
+
 test('variables: an edit of the --env-file changes its uses in the Compose file too', async (t) => {
   const { folder, open, deploy, containerOf } = await startEditor(t);
   const compose = 'services: {app: {image: a, env_file: app.env}, db: {image: b, environment: {DB: "${DB_NAME}"}}}';

@@ -24,6 +24,7 @@ import { identifyStoredFiles, isFromFolder, withEditRecord, type UploadEdit } fr
 import { fromProjectMessage } from './project-transfer.js';
 import { fetchDeclaredName, readValidStack, type ValidStack } from './read-stack.js';
 import { createUploadedMounts } from './uploaded-mounts.js';
+import { maskHiddenVariables } from './variables-field.js';
 
 /** Returns the deploy twice: `plan` for the user to review, and `planned` for its execution. */
 export async function prepareDeploy(
@@ -39,7 +40,8 @@ export async function prepareDeploy(
     storedFiles ? '' : formatDeployCommand(request, checked.name, ready.env),
     { rollbackOnFailure: request.rollbackOnFailure, skipBackup: request.skipBackup },
   );
-  const plan = await withNameCheck(stackPlan, read, planned, context);
+  const maskedPlan = maskHiddenVariables(stackPlan, storedFiles?.definition.files.variables ?? {});
+  const plan = await withNameCheck(maskedPlan, read, planned, context);
   const changes = [...plan.changes, ...listTextChanges(edited)];
   const isNothing = changes.length === 0;
   const isTextOnly = plan.isNothing && !isNothing;

@@ -28,7 +28,7 @@ import type { UploadCheckResult, UploadDiagnostic, StackUpload } from '../../pro
 import { toProjectMessage, type ProjectMessage } from './project-transfer.js';
 import { UploadedFiles, withUserPaths } from './uploaded-files.js';
 import { buildIgnoreTable, type DeployedEntries, type IgnoreTable } from './uploaded-mounts.js';
-import { parseVariablesField } from './variables-field.js';
+import { createVariableMasker, parseVariablesField } from './variables-field.js';
 
 export interface UploadToRead extends StackUpload {
   /** The variables that the cluster stores for the stack. */
@@ -103,13 +103,14 @@ export function readUpload(upload: UploadToRead): UploadReadResult {
   const sizeError = specs && project && (findSizeError(specs) ?? findProjectSizeError(project));
   if (sizeError) diagnostics.unshift(createError(swarmError('PAGE_STACK_TOO_LARGE', { why: sizeError }).message));
   const { used, wanted } = files.report;
+  const maskHidden = createVariableMasker(upload.original?.variables ?? {});
   const checked: UploadCheckResult = {
     name,
     nameProblem: truncateToBytes(nameProblem, DIAGNOSTIC_BYTES_MAX),
     services: Object.keys(parsedStack?.project.services ?? {}).length,
     remarks: diagnostics
       .slice(0, DIAGNOSTICS_MAX)
-      .map((entry) => ({ ...entry, text: truncateToBytes(withUserPaths(entry.text), DIAGNOSTIC_BYTES_MAX) })),
+      .map((entry) => ({ ...entry, text: truncateToBytes(maskHidden(withUserPaths(entry.text)), DIAGNOSTIC_BYTES_MAX) })),
     more: Math.max(0, diagnostics.length - DIAGNOSTICS_MAX),
     used,
     mounts: mounts.filter(({ path }) => path.length <= limits.page_path_max).slice(0, limits.page_stack_paths_max),

@@ -1,21 +1,41 @@
 /** Writes and reads the editor's field Variables, which has the syntax of `.env`. Pure. */
 import { HIDDEN } from '../../../lib/hidden.js';
+import { createCopyMasker } from '../../../model/access/password-copies.js';
 import { maskValue } from '../../../model/access/passwords.js';
 import { DEFAULT_ENV_FILE } from '../../../model/variables/names.js';
+import type { TextRedactor } from '../../../model/variables/redact.js';
+import type { SettingDifference } from '../../../model/words/differences.js';
 import type { VariableList } from '../../../proto/gen/swarm/v1/VariableList.js';
 import { OMITTED_VALUE } from '../../../stackfiles/capture.js';
 import { getVariable, type Environment } from '../../../stackfiles/origin.js';
 import { formatDotenvLine, parseDotenv } from '../../../stackfiles/variables/dotenv.js';
 import { StoredVariables } from '../../../stackfiles/variables/stored.js';
+import type { ActionPlan } from '../../protocol/actions.js';
 import type { UploadDiagnostic } from '../../protocol/deploy.js';
 
-/** A password does not leave the server. Its line says HIDDEN, which stands for the deployed value. */
-export const formatVariablesField = (variables: Readonly<Record<string, string>>): string =>
-  Object.entries(variables)
-    .map(([name, value]) =>
-      formatDotenvLine(name, value === OMITTED_VALUE || maskValue(name, value) === value ? value : HIDDEN),
-    )
-    .join('\n');
+/** Returns what masks the passwords among these variables in any text. */
+export const createVariableMasker = (variables: Readonly<Record<string, string>>): TextRedactor =>
+  createCopyMasker(Object.entries(variables).filter(([, value]) => value !== OMITTED_VALUE));
+
+/** A password does not leave the server, under any name. Its line says HIDDEN, which stands for the deployed value. */
+export function formatVariablesField(variables: Readonly<Record<string, string>>): string {
+  const maskCopies = createVariableMasker(variables);
+  const isVisible = (name: string, value: string): boolean =>
+    value === OMITTED_VALUE || maskCopies(maskValue(name, value)) === value;
+  return Object.entries(variables).map(([name, value]) => formatDotenvLine(name, isVisible(name, value) ? value : HIDDEN)).join('\n');
+}
+
+/** The files may put a hidden variable into any setting, whose key then does not show that it has a password. */
+export function maskHiddenVariables(plan: ActionPlan, deployed: Readonly<Record<string, string>>): ActionPlan {
+  const mask = createVariableMasker(deployed);
+  const maskDifference = (difference: SettingDifference): SettingDifference => ({
+    ...difference,
+    old: difference.old && mask(difference.old),
+    new: difference.new && mask(difference.new),
+  });
+  const changes = plan.changes.map((change) => ({ ...change, differences: change.differences.map(maskDifference) }));
+  return { ...plan, changes };
+}
 
 /** Returns the variables whose own line says HIDDEN, and not those that only refer to such a variable. */
 function listHiddenNames(text: string): string[] {
