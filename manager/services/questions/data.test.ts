@@ -133,7 +133,8 @@ test("a stack asks before its own volume is another stack's, but not as a reader
 test("a stack asks before a new service gets another stack's anonymous volume by its name", async () => {
   const cluster = await start();
   const anonymous = { service: 'shop_eu_db', stack: 'shop_eu', slot: 1, target: '/data' };
-  await cluster.change({ action: 'create', kind: 'volume', object: makeVolume({ id: 'a', name: 'a', anonymous }) });
+  const object = makeVolume({ id: 'a', name: 'a', node_id: 'h1', generation: 1, has_data: true, anonymous });
+  await cluster.change({ action: 'create', kind: 'volume', object });
   const deploy = (stack: string) =>
     ask(cluster, { shop_eu_db: { labels: { [STACK_LABEL]: stack }, mounts: [] } }, { stack });
   assert.match(await deploy('shop'), /^FOREIGN_DATA service shop_eu_db gets an anonymous volume of the stack shop_eu/);
