@@ -19,7 +19,6 @@ import { hideEntryValues } from '../../../model/access/visible-keys.js';
 import type { MethodsWithMinRole } from '../../../model/access/table.js';
 import type { MethodResponse } from '../../../model/cluster-api.js';
 import { parseVariableSecretName } from '../../../model/variables/names.js';
-import type { SearchLogsResponse } from '../../../proto/gen/swarm/v1/SearchLogsResponse.js';
 import type { ServiceLogsResponse } from '../../../proto/gen/swarm/v1/ServiceLogsResponse.js';
 import type { Config, Network, Secret, Service, StackRevision, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
@@ -201,7 +200,7 @@ export const RESPONSE_REDACTORS: {
     }),
   }),
   serviceLogs: (message, _authorizer, _view, logs) => logs.maskResponse(message as ServiceLogsResponse),
-  searchLogs: (message, _authorizer, _view, logs) => logs.maskResponse(message as SearchLogsResponse),
+  searchLogs: (message, _authorizer, _view, logs) => logs.maskResponse(message),
   /** The cluster's event history and audit log. */
   timeline: (message, authorizer, _view, logs) => ({
     ...message,

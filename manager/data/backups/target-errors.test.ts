@@ -6,7 +6,6 @@ import { silentLog } from '../../../lib/log.js';
 import { assertEvery } from '../../../lib/testing/every.js';
 import { makeBackupRetention } from '../../../proto/blank.js';
 import { makeBackupTarget } from '../../../proto/objects.js';
-import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { twoStacks } from '../../testing/roles.js';
 import { hasOwnWords, withoutRawErrors } from './target-errors.js';
 
@@ -21,7 +20,7 @@ test('target errors: what restic says in a call that succeeds goes to the timeli
   store.watch(({ notes = [] }) => noted.push(...notes.map(({ facts }) => facts?.['raw_error'])));
   const respond = (_: string, name: string) =>
     Promise.resolve(name === 'backup-check' ? { damage: 'Get hideout/1' } : { warnings: ['Delete hideout/2'] });
-  const call = withoutRawErrors({ store, clock, log: silentLog }, respond as CallNode);
+  const call = withoutRawErrors({ store, clock, log: silentLog }, respond);
   const { spec: target } = makeBackupTarget({ spec: { name: 'vault' } });
   const repository = { target, clusterId: 'c', volumeId: 'data' };
   const options = { signal: new AbortController().signal };

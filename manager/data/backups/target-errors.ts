@@ -76,7 +76,7 @@ export function withoutRawErrors(options: Options, callNode: CallNode): CallNode
     const place = { target, folder, node: formatNodeName(options.store.view, nodeId) };
     try {
       const result = await callNode(nodeId, name, request, callOptions);
-      return { ...result, ...(await rewordFindings(recorder, place, name, result as object)) };
+      return { ...result, ...(await rewordFindings(recorder, place, name, result)) };
     } catch (error) {
       throw error instanceof SwarmError ? await rewordError(recorder, place, error) : error;
     }
@@ -91,13 +91,15 @@ async function rewordError(recorder: RawErrorRecorder, place: CallPlace, error: 
 }
 
 /** Two calls report what restic has said although they succeed. */
+type Findings = Partial<NodeCallResult<'backup-check'> & NodeCallResult<'backup-confirm'>>;
+
 async function rewordFindings(
   recorder: RawErrorRecorder,
   place: CallPlace,
   name: NodeCallName,
-  result: Partial<NodeCallResult<'backup-check'> & NodeCallResult<'backup-confirm'>>,
-): Promise<typeof result> {
-  const { damage = '', warnings = [] } = result;
+  result: object,
+): Promise<Findings> {
+  const { damage = '', warnings = [] }: Findings = result;
   const replace = (raw: string, words: string): Promise<string> => recorder.replace(place, 'RESTIC_FAILED', raw, words);
   if (damage !== '') return { damage: await replace(damage, 'restic has found errors in it') };
   if (name !== 'backup-confirm' || warnings.length === 0) return {};

@@ -108,9 +108,10 @@ export function readUpload(upload: UploadToRead): UploadReadResult {
     name,
     nameProblem: truncateToBytes(nameProblem, DIAGNOSTIC_BYTES_MAX),
     services: Object.keys(parsedStack?.project.services ?? {}).length,
-    remarks: diagnostics
-      .slice(0, DIAGNOSTICS_MAX)
-      .map((entry) => ({ ...entry, text: truncateToBytes(maskHidden(withUserPaths(entry.text)), DIAGNOSTIC_BYTES_MAX) })),
+    remarks: diagnostics.slice(0, DIAGNOSTICS_MAX).map((entry) => ({
+      ...entry,
+      text: truncateToBytes(maskHidden(withUserPaths(entry.text)), DIAGNOSTIC_BYTES_MAX),
+    })),
     more: Math.max(0, diagnostics.length - DIAGNOSTICS_MAX),
     used,
     mounts: mounts.filter(({ path }) => path.length <= limits.page_path_max).slice(0, limits.page_stack_paths_max),

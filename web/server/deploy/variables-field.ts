@@ -22,7 +22,9 @@ export function formatVariablesField(variables: Readonly<Record<string, string>>
   const maskCopies = createVariableMasker(variables);
   const isVisible = (name: string, value: string): boolean =>
     value === OMITTED_VALUE || maskCopies(maskValue(name, value)) === value;
-  return Object.entries(variables).map(([name, value]) => formatDotenvLine(name, isVisible(name, value) ? value : HIDDEN)).join('\n');
+  return Object.entries(variables)
+    .map(([name, value]) => formatDotenvLine(name, isVisible(name, value) ? value : HIDDEN))
+    .join('\n');
 }
 
 /** The files may put a hidden variable into any setting, whose key then does not show that it has a password. */
