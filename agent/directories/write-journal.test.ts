@@ -156,6 +156,20 @@ test('write journal: a SQLite file stays on record for the next daemon and the n
   assert.deepEqual([next.records[0]?.has_database_file, next.records[0]?.database], [true, '']);
 });
 
+test('write journal: a SQLite file is found if an installer creates it later, also in an uploaded folder', async () => {
+  const host = new Host();
+  const journal = await host.open();
+  const mounts = [{ type: 'volume' as const, source: 'site', target: '/var/www/html' }];
+  const task = taskOn('site', 5, { spec: { container_spec: { mounts, project_mounts: [{ volume: 'site' }] } } });
+  const { recorder } = await host.start(journal, task);
+  await host.clock.advance(5000);
+  recorder.observe({ ...task.status, state: 'running', written_volumes: ['site'] });
+  await host.clock.advance(3_600_000);
+  host.databaseFiles.add('site');
+  await host.clock.advance(limits.write_check_max_ms);
+  assert.equal(journal.records[0]?.has_database_file, true);
+});
+
 test('write journal: no task starts on a new directory before its record is on disk, and other records are retried', async () => {
   const host = new Host();
   const journal = await host.open();

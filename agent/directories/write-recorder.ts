@@ -50,11 +50,11 @@ export class WriteRecorder {
     const mounts = this.#begin();
     // The journal has no record of this container's start, so it may have written at any time.
     for (const { record, changeSource } of unknown) if (changeSource === 'files') this.#journal.recordChange(record);
-    this.#recordWrittenVolumes(written_volumes);
+    const hasNewRecords = this.#recordWrittenVolumes(written_volumes);
     const becomesReady = state === 'running' && !this.#isReady;
     if (becomesReady) for (const { record } of mounts) this.#journal.recordReady(record);
     this.#isReady ||= becomesReady;
-    if (becomesReady || !this.#cancelInspection) this.#scheduleInspection(limits.write_check_first_ms);
+    if (becomesReady || hasNewRecords || !this.#cancelInspection) this.#scheduleInspection(limits.write_check_first_ms);
   }
 
   /** Call this when the container has exited, or will never start. Resolves when the records are final. */
@@ -101,20 +101,27 @@ export class WriteRecorder {
     });
   }
 
-  #recordWrittenVolumes(names: readonly string[]): void {
-    for (const mount of this.#mounts ?? []) {
-      if (mount.changeSource !== 'status' || !names.includes(mount.record.volume)) continue;
+  /** Returns whether that has added a record. */
+  #recordWrittenVolumes(names: readonly string[]): boolean {
+    const written = (this.#mounts ?? []).filter(
+      ({ changeSource, record }) => changeSource === 'status' && names.includes(record.volume),
+    );
+    for (const mount of written) {
       this.#recordStart(mount);
       mount.changeSource = 'never';
+      mount.mayBeDatabase = mount.record.in_use;
     }
+    return written.length > 0;
   }
 
-  /** Most programs write, or create their database, right after their start. So the delay doubles. */
+  /**
+   * Most programs write, or create their database, right after their start. So the delay doubles. An app's installer
+   * may create one at any time.
+   */
   #scheduleInspection(delay: Millis): void {
     this.halt();
-    const isYoung = delay <= limits.database_check_max_ms;
     const open = (this.#mounts ?? []).filter(
-      ({ record, mayBeDatabase }) => this.#journal.isUnverified(record) || (mayBeDatabase && isYoung),
+      ({ record, mayBeDatabase }) => this.#journal.isUnverified(record) || mayBeDatabase,
     );
     let isCancelled = false;
     const inspect = async (): Promise<void> => {

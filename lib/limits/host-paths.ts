@@ -65,8 +65,6 @@ export const hostPathLimits = {
   write_check_first_ms: 500,
   /** The delay grows to this while nothing changes. A last look follows when the task ends. */
   write_check_max_ms: 300_000,
-  /** A node looks for the files of a database until the delay has grown to this, which is after about a minute. */
-  database_check_max_ms: 32_000,
   /** An automatic rollback waits this long for the node's report on what the failed task has written. */
   write_record_wait_ms: 10_000,
   /** A plan waits this long for the size of a folder, which may have millions of files. */

@@ -5,6 +5,7 @@ import { makeServiceSpec } from '../../proto/objects.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import { CACHE_LABEL, CONVERTS_DATA_LABEL, STACK_LABEL } from '../labels.js';
 import { isSameImage, mayConvertData } from './definition.js';
+import { NO_RECORDS } from './stores.js';
 
 interface Settings {
   mounts?: MountInput[];
@@ -38,7 +39,7 @@ const NEIGHBORS = [
 ];
 
 function isUpgrade(settings: Settings, image = 'app:2'): boolean {
-  return mayConvertData({ volumes: { byOwner: () => [] } }, createSpec('app', image, settings), NEIGHBORS);
+  return mayConvertData(NO_RECORDS, createSpec('app', image, settings), NEIGHBORS);
 }
 
 test('app upgrades: a new image is one if the service writes data, or uses a database', () => {

@@ -1,7 +1,10 @@
 /** Decides which changes are app upgrades: those that give another image to a service that may convert its data. */
 import { makeMount } from '../../proto/blank.js';
 import type { ServiceSpec, Volume } from '../../proto/types.js';
-import { isHostFolder, listDirectoryMounts, type DirectoryMount } from '../directories/directory.js';
+import { getServiceMounts } from '../dataset/service-mounts.js';
+import { hasChanged, listUses } from '../dataset/use.js';
+import { hasDatabaseFiles, type WriterView } from '../dataset/writers.js';
+import { formatDirectory, isHostFolder, listDirectoryMounts, type DirectoryMount } from '../directories/directory.js';
 import { hasBuiltImage } from '../directories/programs.js';
 import { isDatabasePath, recognizeContainerServer } from '../directories/servers.js';
 import { holdsData } from '../directories/state.js';
@@ -9,16 +12,17 @@ import { classifyStorage } from '../directories/storage.js';
 import { getSettingsText, mentionsServiceHost } from '../disruption/callers.js';
 import { isWithin } from '../host-paths/binds.js';
 import { getImageDigest, toFullImageName, withoutDigest } from '../image/reference.js';
-import { ARCHIVE_LABEL, CONVERTS_DATA_LABEL, STACK_LABEL, STANDBY_LABEL } from '../labels.js';
+import { ARCHIVE_LABEL, CONVERTS_DATA_LABEL, PRE_DEPLOY_LABEL, STACK_LABEL, STANDBY_LABEL } from '../labels.js';
 import { isReproducibleVolume } from '../project/mounts.js';
 import { keepsUnderNewImage } from '../volume/anonymous-content.js';
 import { keepsAnonymousVolume, normalizeMountTarget } from '../volume/anonymous.js';
+import { isSharedBy, isSoleUser } from '../volume/binding.js';
 import { buildFirstSlotTask } from '../volume/policy.js';
 import { findMemoryStore } from '../volume/write-gaps.js';
 
 /** Only the records of slots tell of data in a path that an image declares as VOLUME. */
-export interface KeptVolumeView {
-  volumes: { byOwner(service: string): Iterable<Volume> };
+export interface KeptVolumeView extends WriterView {
+  volumes: { byOwner(service: string): Iterable<Volume>; byName(name: string): Iterable<Volume> };
 }
 
 export const getServiceImage = ({ task_template }: Pick<ServiceSpec, 'task_template'>): string =>
@@ -52,7 +56,7 @@ export function mayConvertData(view: KeptVolumeView, spec: ServiceSpec, neighbor
   if (declared !== undefined) return declared;
   // The leader's own services follow the image of their database.
   if (hasBuiltImage(task.container_spec) || ARCHIVE_LABEL in labels || STANDBY_LABEL in labels) return false;
-  return listConvertibleData(view, spec, neighbors).length > 0;
+  return listConvertibleData(view, spec, neighbors).length + listWrittenData(view, spec).length > 0;
 }
 
 /** A volume or folder with data, and the service that mounts it. */
@@ -71,6 +75,20 @@ export const listConvertibleData = (
     listDataMounts(view, owner).map((mount) => ({ owner, mount })),
   );
 
+/**
+ * Returns what the service's tasks have written to any volume or folder that it names, whatever the path. It gets a set
+ * before a new image. Only the owner's key makes it a cache. The separate copies of replicas are no common data.
+ */
+export function listWrittenData({ datasets }: KeptVolumeView, spec: ServiceSpec): ConvertibleData[] {
+  const task = buildFirstSlotTask(spec);
+  const isWritten = ({ directory }: DirectoryMount): boolean =>
+    listUses(datasets?.byDirectory(formatDirectory(directory)) ?? []).some(hasChanged);
+  return listDirectoryMounts(task)
+    .filter((mount) => mount.isWritable && isWritten(mount) && !getServiceMounts(spec).isMarkedAsCache(mount))
+    .filter(({ source }) => isSoleUser(spec, source, task) || isSharedBy(spec, source))
+    .map((mount) => ({ owner: spec, mount }));
+}
+
 /** Whether the record is one of those of the data. */
 export function holdsConvertibleData(
   { name, anonymous, host_folder }: Volume,
@@ -83,8 +101,8 @@ export function holdsConvertibleData(
 }
 
 /**
- * Uploaded project files and anonymous volumes count as a host folder does, since they mostly have settings or code. An
- * anonymous volume in which its node has found a store counts at any path.
+ * Uploaded project files and anonymous volumes count as a host folder does, since they mostly have settings or code. A
+ * directory in which a node has found a database counts at any path.
  */
 function listDataMounts(view: KeptVolumeView, spec: ServiceSpec): DirectoryMount[] {
   const task = buildFirstSlotTask(spec);
@@ -92,14 +110,13 @@ function listDataMounts(view: KeptVolumeView, spec: ServiceSpec): DirectoryMount
     anonymous?.content === 'store' ? anonymous.target : [],
   );
   return [...listDirectoryMounts(task), ...listAnonymousMounts(view, spec)].filter(
-    ({ isWritable, expanded, target, directory, source }) => {
+    (mount) => {
+      const { isWritable, expanded, target, directory, source } = mount;
       if (!isWritable || classifyStorage(expanded).kind === 'memory') return false;
-      if (source === '' && storeTargets.includes(target)) return true;
-      return holdsData(
-        task,
-        target,
-        source === '' || isHostFolder(directory) || isReproducibleVolume(task, spec, source),
-      );
+      const isFolder = source === '' || isHostFolder(directory) || isReproducibleVolume(task, spec, source);
+      if (holdsData(task, target, isFolder)) return true;
+      if (source === '') return storeTargets.includes(target);
+      return !getServiceMounts(spec).isMarkedAsCache(mount) && hasDatabaseFiles(view, mount);
     },
   );
 }
@@ -121,6 +138,7 @@ function listAnonymousMounts(view: KeptVolumeView, spec: ServiceSpec): Directory
 /**
  * Returns the databases that the service names in `depends_on`, or within its stack in its settings. Those of its
  * migrations count too, but not those of other dependencies: a reverse proxy does not touch the database of its app.
+ * A job of `x-pre-deploy` needs no name for those of its stack, since their address may be in a secret.
  */
 function listDatabases(spec: ServiceSpec, neighbors: readonly ServiceSpec[]): ServiceSpec[] {
   const isMigration = ({ name }: ServiceSpec): boolean =>
@@ -128,7 +146,7 @@ function listDatabases(spec: ServiceSpec, neighbors: readonly ServiceSpec[]): Se
   const clients = [spec, ...neighbors.filter(isMigration)];
   const uses = (client: ServiceSpec, other: ServiceSpec): boolean =>
     client.depends_on.some(({ service }) => service === other.name) ||
-    (other.labels[STACK_LABEL] === spec.labels[STACK_LABEL] && mentionsServiceHost(getSettingsText(client), other));
+    (other.labels[STACK_LABEL] === spec.labels[STACK_LABEL] && (PRE_DEPLOY_LABEL in client.labels || mentionsServiceHost(getSettingsText(client), other)));
   return neighbors.filter(
     (other) => other.name !== spec.name && isDatabaseService(other) && clients.some((client) => uses(client, other)),
   );

@@ -2,9 +2,9 @@
  * Finds the stores that the image of a service opens itself. That it has opened one is a fact, and holds a rollback.
  * That it converts logs, assets or a database which it only calls is a guess, and holds none. Pure.
  */
-import type { Node, ServiceSpec } from '../../proto/types.js';
-import { listMountWriters, type WriterView } from '../dataset/writers.js';
-import { areOverlapping, isSameDirectory, resolveDevice, type DataDirectory } from '../directories/directory.js';
+import type { ServiceSpec } from '../../proto/types.js';
+import { hasDatabaseFiles } from '../dataset/writers.js';
+import { areOverlapping } from '../directories/directory.js';
 import { isStorePath } from '../directories/stores.js';
 import {
   holdsConvertibleData,
@@ -14,35 +14,23 @@ import {
   type KeptVolumeView,
 } from './definition.js';
 
-export type ServiceStoreView = KeptVolumeView & WriterView;
-
 /** For clients, which know only what the specification tells. */
-export const NO_RECORDS: ServiceStoreView = {
+export const NO_RECORDS: KeptVolumeView = {
   nodes: { values: () => [] },
   volumes: { byOwner: () => [], byName: () => [] },
 };
 
-function isStore(view: ServiceStoreView, data: ConvertibleData): boolean {
+function isStore(view: KeptVolumeView, data: ConvertibleData): boolean {
   const { owner, mount } = data;
   if (isStorePath(owner.task_template.container_spec, mount.target)) return true;
   if (mount.source === '')
     return [...view.volumes.byOwner(owner.name)].some((each) => holdsConvertibleData(each, data));
-  const nodes = [...view.nodes.values()];
-  return (
-    listMountWriters(view, mount, nodes).some(({ database }) => database !== '') ||
-    nodes.some((node) => reportsDatabaseFile(node, mount.directory))
-  );
+  return hasDatabaseFiles(view, mount);
 }
-
-/** The records of all services count, since the directory may have had another owner, as before a rename. */
-const reportsDatabaseFile = ({ description }: Node, directory: DataDirectory): boolean =>
-  description?.write_records.some(
-    (record) => record.has_database_file && isSameDirectory(resolveDevice(record), directory),
-  ) ?? false;
 
 /** With `x-converts-data: true`, all data of the service counts, and that of its databases among `neighbors`. */
 export function listStores(
-  view: ServiceStoreView,
+  view: KeptVolumeView,
   spec: ServiceSpec,
   neighbors: readonly ServiceSpec[],
 ): ConvertibleData[] {
@@ -52,12 +40,12 @@ export function listStores(
 }
 
 /** A service may also be declared to convert data of which the swarm knows nothing. */
-export const hasStore = (view: ServiceStoreView, spec: ServiceSpec): boolean =>
+export const hasStore = (view: KeptVolumeView, spec: ServiceSpec): boolean =>
   readConvertsData(spec) ?? listStores(view, spec, []).length > 0;
 
 /** Whether the image of `other` may open a store of `spec`. */
 export function sharesStore(
-  view: ServiceStoreView,
+  view: KeptVolumeView,
   spec: ServiceSpec,
   other: ServiceSpec,
   neighbors: readonly ServiceSpec[],

@@ -15,10 +15,10 @@ export const EXEMPTION_ADVICE = `If an image never converts data, give its servi
 const REHEARSAL_NOTE =
   'The change is first rehearsed on a copy of the stack, with the data of that set. A second set follows, with the same pause';
 
-const describeUpgrades = (names: readonly string[]): string =>
-  names.length === 1
-    ? `${names.join()} gets another image, which may convert its data`
-    : `${formatShortList(names)} get other images, which may convert their data`;
+function describeUpgrades(names: readonly string[]): string {
+  if (names.length === 0) return 'A migration runs';
+  return names.length === 1 ? `${names.join()} gets another image` : `${formatShortList(names)} get other images`;
+}
 
 export function describeEarlierImage(image: string, later: string): string {
   const [earlierName, laterName] = [withoutDigest(image), withoutDigest(later)];
@@ -32,10 +32,9 @@ export function describeUpgradeBackup(preview: AppUpgradePreview | null): string
   if (!preview?.backup) return [];
   const { services, backup, rehearses } = preview;
   const first = `backup set ${isBuiltIn(backup) ? 'comes' : `goes to ${backup.target}`} first, which ${describeBackupPause(backup)}`;
-  const backupNote =
-    services.length === 0
-      ? `A ${first}`
-      : `${describeUpgrades(services)}. So a ${first}. --no-backup skips it. ${EXEMPTION_ADVICE}`;
+  if (rehearses && services.length === 0) return [`A ${first}`, REHEARSAL_NOTE];
+  const advice = services.length > 0 ? `. ${EXEMPTION_ADVICE}` : '';
+  const backupNote = `${describeUpgrades(services)}, so a ${first}. --no-backup skips it${advice}`;
   return rehearses ? [backupNote, REHEARSAL_NOTE] : [backupNote];
 }
 

@@ -172,7 +172,7 @@ function chooseReplaced(comparison: StackComparison, change: ServiceChange, moun
   // Two host folders may be two releases of code, unless a task has written to the first.
   const mayBeCode = (use: DataUse): boolean => isHostFolder(mount) && isHostFolder(use) && !hasChanged(use);
   const replaced = candidates.find(
-    (use) => use.target === mount.target && (mounts.holdsData(use) || (mounts.mayHoldData(use) && !mayBeCode(use))),
+    (use) => use.target === mount.target && (mounts.holdsData(use) || (!mounts.isMarkedAsCache(use) && !mayBeCode(use))),
   );
   if (replaced || !mounts.holdsData(mount)) return replaced;
   return candidates.find(
@@ -263,8 +263,13 @@ function listUnmounted(comparison: StackComparison, change: ServiceChange): Left
         isBelow(use, former) && !mounts.findAt(posix.join(outer.target, posix.relative(former.target, use.target)))
       );
     });
+  // Logs hold no rollback, also of the release that has added their mount.
+  const isReturn = ({ target }: DataUse): boolean =>
+    Boolean(stored?.previous_spec && !getServiceMounts(stored.previous_spec).findAt(target));
+  const mayBeMissed = (use: DataUse): boolean =>
+    mounts.mayHoldData(use) || !(mounts.isMarkedAsCache(use) || isReturn(use));
   const mayHaveWrites = (use: DataUse): boolean =>
-    use.database !== '' || (hasChanged(use) && mounts.mayHoldData(use)) || (isOpen(use) && mounts.holdsData(use));
+    use.database !== '' || (hasChanged(use) && mayBeMissed(use)) || (isOpen(use) && mounts.holdsData(use));
   const added = mounts.writable.filter((mount) => !before.some((use) => isSameLocation(use, mount)));
   const isReplaced = (use: DataUse): boolean =>
     mounts.writable.some(({ target }) => target === use.target) ||
@@ -305,7 +310,7 @@ function listRetargeted(comparison: StackComparison, { mounts, before, uses }: S
     if (!mount || mounts.findAt(left.target)?.isWritable || listServerTargets(spec)) return [];
     // A return to an earlier target corrects a slip, or rolls back.
     const isReturn = uses.some((use) => use.target === mount.target && isSameLocation(use, mount));
-    if (isReturn || mounts.isMarkedAsCache(mount) || !mounts.mayHoldData(left) || !hasChanged(left)) return [];
+    if (isReturn || [mount, left].some((each) => mounts.isMarkedAsCache(each)) || !hasChanged(left)) return [];
     // A node cannot tell which of the services that share a directory has changed a file.
     const isOnlyWriter = listDirectoryUses(view, left).every(
       (use) => !hasChanged(use) || use.owner === left.owner || comparison.wasRemoved(use),

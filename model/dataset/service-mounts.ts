@@ -50,7 +50,8 @@ export class ServiceMounts {
     return this.writable.filter((mount) => isBelow(inner, mount)).sort((a, b) => b.target.length - a.target.length)[0];
   }
 
-  isMarkedAsCache({ source, target }: TrackedMount): boolean {
+  /** Only this lets a user's change leave written files behind without a question. */
+  isMarkedAsCache({ source, target }: Pick<TrackedMount, 'target'> & { source?: string }): boolean {
     return (
       isTaskCachePath(this.#task, target) ||
       this.spec.volumes.some((policy) => policy.source === source && policy.on_loss === 'empty')

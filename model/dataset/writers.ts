@@ -1,5 +1,5 @@
 /** Reads the stored datasets: which services have started on a directory, on which nodes, and in which order. */
-import type { Dataset, Node, Service, Volume } from '../../proto/types.js';
+import type { Dataset, Node, Service, Volume, WriteRecord } from '../../proto/types.js';
 import {
   formatDirectory,
   isOnSharedStorage,
@@ -98,4 +98,18 @@ export function findDatabase(
     listServiceWriters(view, service).find((writer) => writer.database !== '' && isOwn(writer)) ??
     listMountWriters(view, mount, nodes).find((writer) => writer.database !== '' && isReached(writer))
   )?.database;
+}
+
+/**
+ * Whether a node has found the files of any database in the mount. The records of all services count, since the
+ * directory may have had another owner, as before a rename.
+ */
+export function hasDatabaseFiles(view: WriterView, mount: DirectoryMount): boolean {
+  const nodes = [...view.nodes.values()];
+  const isFile = (record: WriteRecord): boolean =>
+    record.has_database_file === true && isSameDirectory(resolveDevice(record), mount.directory);
+  return (
+    listMountWriters(view, mount, nodes).some(({ database }) => database !== '') ||
+    nodes.some(({ description }) => description?.write_records.some(isFile))
+  );
 }

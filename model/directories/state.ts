@@ -8,7 +8,7 @@ import { isTaskCachePath } from '../volume/shadows.js';
 import { isStatePath } from './directory.js';
 import { isDatabasePath } from './servers.js';
 import { classifyStorage } from './storage.js';
-import { isTransientPath } from './stores.js';
+import { hasProgramData, isTransientPath } from './stores.js';
 
 const LEVELS = [
   'none', // read-only, or memory that no other task can mount
@@ -39,11 +39,13 @@ type StateRule = keyof typeof LEVEL_NEEDED;
 export const hasState = (rule: StateRule, mount: Mount): boolean => isEnough(classifyMount(mount), rule);
 
 /**
- * Whether the directories that a task has had at `target` hold data, rather than a cache or deployed code.
+ * Guesses from `target` whether the directories that a task has had there hold data, rather than a cache or deployed
+ * code. That decides what holds a task or a rollback. For questions and backups, all that tasks have written is data.
  * `areHostFolders`: none of them is a volume.
  */
 export const holdsData = (task: MountingTask, target: string, areHostFolders: boolean): boolean =>
-  !isTaskCachePath(task, target) && isEnough(classifyTarget(target, areHostFolders), 'older_data');
+  !isTaskCachePath(task, target) &&
+  (isEnough(classifyTarget(target, areHostFolders), 'older_data') || hasProgramData(task.spec.container_spec, target));
 
 /** Where web servers and media libraries read their files. Two writers there do each other no harm. */
 const CONTENT_PATH = /(^|[/_.-])(www|html|htdocs|public|static|assets|media|uploads?)(\/|$)/;

@@ -41,7 +41,7 @@ async function tour(stage: Stage, images: readonly string[]): Promise<void> {
     await tab.sees('1 service, no problems');
     await page.getByRole('textbox', { name: 'Text of compose.yaml' }).fill(renderFile(image));
     await press('Show the plan');
-    await tab.sees('may convert its data');
+    await tab.sees('gets another image');
     await tab.check();
     await press('Rehearse on a copy, then deploy');
   };

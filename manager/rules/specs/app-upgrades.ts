@@ -6,6 +6,7 @@ import {
   isSameImage,
   listConvertibleData,
   mayConvertData,
+  readConvertsData,
 } from '../../../model/app-upgrade/definition.js';
 import { wantsRehearsals } from '../../../model/app-upgrade/rehearsal.js';
 import {
@@ -17,7 +18,10 @@ import {
 import { hasStore } from '../../../model/app-upgrade/stores.js';
 import { describeEarlierImage } from '../../../model/app-upgrade/text.js';
 import { STACK_LABEL } from '../../../model/labels.js';
+import { isAssetJob } from '../../../model/service/asset-jobs.js';
+import { isMigration } from '../../../model/service/migration.js';
 import { isJob } from '../../../model/service/mode.js';
+import { isSameMessage } from '../../../proto/objects.js';
 import type { AppUpgrade, AppUpgradeGate, Service, ServiceRevision, ServiceSpec } from '../../../proto/types.js';
 import type { StoreMoment, StoreView } from '../../store/types.js';
 import { listNeighbors, mayHaveFiles } from '../tasks/app-data.js';
@@ -74,6 +78,25 @@ export const listProposedUpgrades = (view: StoreView, proposed: readonly Service
     return mayConvertData(view, spec, listNeighbors(view, spec, proposed)) && !isFreeReturn(view, stored, spec);
   });
 
+/**
+ * Returns the migrations that the change runs on existing data. Each gets a set first, whatever its image. That alone
+ * makes it no app upgrade, so it raises no question, and holds no rollback.
+ */
+function listProposedMigrations(view: StoreView, proposed: readonly ServiceSpec[]): ServiceSpec[] {
+  const stack = proposed[0] ? listNeighbors(view, proposed[0], proposed) : [];
+  return proposed.filter((spec) => {
+    if (!isMigration(stack, spec.name) || readConvertsData(spec) === false) return false;
+    const neighbors = listNeighbors(view, spec, proposed);
+    if (isSameMessage(view.services.byName(spec.name)?.spec, spec) || isAssetJob(neighbors, spec)) return false;
+    return listConvertibleData(view, spec, neighbors).some((data) => mayHaveFiles(view, data));
+  });
+}
+
+/** Returns those of `proposed` for whose sake a set comes first, where one is possible. */
+export const listDataChanges = (view: StoreView, proposed: readonly ServiceSpec[]): ServiceSpec[] => [
+  ...new Set([...listProposedUpgrades(view, proposed), ...listProposedMigrations(view, proposed)]),
+];
+
 /** Returns the other image whose data a new service may convert, as after the removal of its stack or a rename. */
 export function findInheritedImage(
   view: StoreView,
@@ -125,7 +148,7 @@ export function planUpgradeGate(
   isUnattended = false,
 ): AppUpgradeGate | null {
   if (needsRehearsal(view, proposed, isRehearsalRequested)) return createUpgradeGate(true);
-  const needsBackup = listProposedUpgrades(view, proposed).some((spec) =>
+  const needsBackup = listDataChanges(view, proposed).some((spec) =>
     canBackUpFirst(view, spec, proposed, isUnattended),
   );
   return needsBackup ? createUpgradeGate(false) : null;

@@ -4,6 +4,7 @@ import {
   holdsConvertibleData,
   isSameImage,
   listConvertibleData,
+  listWrittenData,
   type ConvertibleData,
 } from '../../../model/app-upgrade/definition.js';
 import { findStoredImages } from '../../../model/dataset/images.js';
@@ -69,8 +70,10 @@ export function computeUpgradeCoverage(
     data.owner.labels[STACK_LABEL] === stack &&
     isTracked(data) &&
     !(isBuiltIn(policy) && resolveStackBackup(data.owner, view.cluster())?.excluded.includes(data.mount.source));
-  const data = listConvertibleData(view, spec, neighbors).filter((each) => !isExcluded(each) && !isEmpty(each));
-  const covered = data.filter(isCovered);
+  const isWanted = (data: ConvertibleData): boolean => !isExcluded(data) && !isEmpty(data);
+  const data = listConvertibleData(view, spec, neighbors).filter(isWanted);
+  // Other written files, such as media or logs, raise no question where no set can have them.
+  const covered = [...data, ...listWrittenData(view, spec).filter(isWanted)].filter(isCovered);
   const records = [
     view.stackBackups.get(stack)?.status,
     ...covered.flatMap(listRecords).map((each) => each.backup_status),

@@ -13,7 +13,7 @@ import { isRevisionInProgress } from '../../../model/revision/stack-history.js';
 import { canSkipOnRollback } from '../../../model/service/migration.js';
 import { isUpdatePaused } from '../../../model/service/update-state.js';
 import type { AppUpgrade, AppUpgradeGate, Service, ServiceSpec, StackRevision } from '../../../proto/types.js';
-import { listProposedUpgrades } from '../../rules/specs/app-upgrades.js';
+import { listDataChanges } from '../../rules/specs/app-upgrades.js';
 import { createUpdateStatus } from '../../rules/specs/service-changes.js';
 import { buildServiceRestoration } from '../../rules/specs/service-writes.js';
 import type { StoreChange, StoreMoment } from '../../store/types.js';
@@ -27,7 +27,7 @@ export interface HeldUpgrade {
   specs: readonly ServiceSpec[];
   /** A user has changed one service. False for a deploy, and for `x-auto-update`. */
   isManualUpdate: boolean;
-  /** Returns those of `specs` that are upgrades. */
+  /** Returns those of `specs` that are upgrades or migrations. */
   listUpgraded(): ServiceSpec[];
   writeGate(gate: AppUpgradeGate): StoreChange[];
   /** `why` is a clause, such as "the backup before the upgrade has failed". `wasTried`: the new version is the cause. */
@@ -54,7 +54,7 @@ function toHeldDeploy(moment: StoreMoment, revision: StackRevision): HeldUpgrade
     gate: revision.upgrade_gate,
     specs: revision.services,
     isManualUpdate: false,
-    listUpgraded: () => listProposedUpgrades(moment.view, revision.services),
+    listUpgraded: () => listDataChanges(moment.view, revision.services),
     writeGate: (upgrade_gate) => [writeRevision('update', { ...revision, upgrade_gate })],
     fail: (why) => {
       const history = moment.view.stackRevisions.byStack(revision.stack);

@@ -11,6 +11,7 @@ import { STACK_LABEL } from '../../../model/labels.js';
 import { isRevisionInProgress } from '../../../model/revision/stack-history.js';
 import { isJob } from '../../../model/service/mode.js';
 import type { AppUpgrade, Service, Task } from '../../../proto/types.js';
+import { listAppDirectories } from '../../rules/tasks/app-data.js';
 import { isRunningAsDesired } from '../../rules/tasks/task.js';
 import { getUpdateRules } from '../../rules/tasks/update-rules.js';
 import type { StoreView } from '../../store/types.js';
@@ -29,7 +30,8 @@ export function computeFirstStartTime(
 ): Nanos {
   const upgrade = findCurrentAppUpgrade(service);
   if (!upgrade || isJob(service.spec)) return 0;
-  if (wantsTimelyVerdict(view, service, upgrade) && !hasStore(view, service.spec)) return 0;
+  const mayConvert = listAppDirectories(view, service.spec).length > 0;
+  if ((!mayConvert || wantsTimelyVerdict(view, service, upgrade)) && !hasStore(view, service.spec)) return 0;
   const isOld = ({ spec }: Task): boolean => !isSameImage(spec.container_spec.image, upgrade.image);
   const attempts = slotTasks.slice(slotTasks.findLastIndex(isOld) + 1);
   const hasRun =

@@ -6,7 +6,7 @@ import type { AppUpgradePreview } from '../../../proto/gen/swarm/v1/AppUpgradePr
 import type { PreviewRequest } from '../../../proto/gen/swarm/v1/PreviewRequest.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import { buildBackupPreview } from '../../data/backups/backup-plan.js';
-import { canBackUpFirst, isRollForward, listProposedUpgrades, needsRehearsal } from '../../rules/specs/app-upgrades.js';
+import { canBackUpFirst, isRollForward, listDataChanges, listProposedUpgrades, needsRehearsal } from '../../rules/specs/app-upgrades.js';
 import { findUpgradePolicy } from '../../rules/specs/upgrade-coverage.js';
 import type { StoreMoment } from '../../store/types.js';
 
@@ -17,10 +17,11 @@ export function previewAppUpgrades({ view }: StoreMoment, request: ValidatedRequ
   const specs = request.specs.filter((spec) => !is_rollback || isRollForward(view, spec));
   const upgraded = listProposedUpgrades(view, specs);
   const rehearses = !skip_backup && needsRehearsal(view, specs, rehearse);
-  const [first] = rehearses ? specs : upgraded;
+  const changes = listDataChanges(view, specs);
+  const [first] = rehearses ? specs : changes;
   if (!first) return null;
   const policy = findUpgradePolicy(view, first);
-  const backsUp = rehearses || (!skip_backup && upgraded.some((spec) => canBackUpFirst(view, spec, specs)));
+  const backsUp = rehearses || (!skip_backup && changes.some((spec) => canBackUpFirst(view, spec, specs)));
   if (!policy || !backsUp) return null;
   const stack = first.labels[STACK_LABEL] ?? '';
   const hasPolicy = findStackBackupPolicy(view.services.byStack(stack), view.cluster()) !== undefined;
