@@ -20,6 +20,7 @@ import { VolumeOperationLoop } from '../../manager/data/volumes/operations.js';
 import { VolumeSurveyor } from '../../manager/data/volumes/surveyor.js';
 import { VolumeTracker } from '../../manager/data/volumes/tracker.js';
 import { Allocator } from '../../manager/routes/allocator/allocator.js';
+import { UpgradeGateLoop } from '../../manager/services/app-upgrades/gate-loop.js';
 import { BackupSetLoop } from '../../manager/services/backup-sets/set-loop.js';
 import { Deployer } from '../../manager/services/deploys/deployer.js';
 import type { ImageCache } from '../../manager/services/images/cache.js';
@@ -88,6 +89,7 @@ export class FolderCluster extends VolumeStore {
       ),
       new VolumeSurveyor({ ...options, surveyNode: ask, onSkipped: () => undefined }),
       new NodeSurveyor({ ...options, ask }),
+      new UpgradeGateLoop(options),
       new VolumeOperationLoop({ ...options, procedures }),
       new BackupSetLoop({ ...options, cache: { layerSupply: { options: {} } } as ImageCache, filesets, nodeId: 'h1' }),
     ];

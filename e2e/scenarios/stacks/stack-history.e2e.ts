@@ -28,7 +28,7 @@ test('stack history: x-pre-deploy guards each version, and a rollback does not r
     deploy: {update_config: &quick {monitor: 500ms}, rollback_config: *quick}
   ${extra}: {image: busybox, command: ${SLEEP}}
 secrets: {key: {file: ./key.txt}}
-volumes: {data: }
+volumes: {data: {x-backup: false}}
 `,
     );
     return cluster.trySwarm(
