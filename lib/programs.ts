@@ -215,7 +215,12 @@ export const PROGRAMS: readonly KnownProgram[] = [
     dataVariable: 'ETCD_DATA_DIR',
     clusterSetting: /--initial-cluster\b|ETCD_INITIAL_CLUSTER=/,
   },
-  { name: 'Kafka', images: ['kafka', 'cp-kafka'], isStateful: true, dataPaths: ['/tmp/kraft-combined-logs', '/tmp/kafka-logs', '/bitnami/kafka'] },
+  {
+    name: 'Kafka',
+    images: ['kafka', 'cp-kafka'],
+    isStateful: true,
+    dataPaths: ['/tmp/kraft-combined-logs', '/tmp/kafka-logs', '/bitnami/kafka'],
+  },
   { name: 'Meilisearch', images: ['meilisearch'], isStateful: true },
   { name: 'Memcached', images: ['memcached'], isStateful: true, ports: [11_211] },
   { name: 'MinIO', images: ['minio'], isStateful: true },

@@ -6,6 +6,7 @@ import { hasCode } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { NodeCallRequest, NodeCallResult } from '../../model/volume/calls/calls.js';
+import { FLAGS_VARIABLE } from '../../model/volume/redis.js';
 import type { BackupDeps } from './deps.js';
 import { assertTaskContainer, runArchiveCommand } from './task-commands.js';
 
@@ -22,8 +23,6 @@ const EXIT_NEVER_SAVES = 14;
 
 /** A word of a shell's command, whose only command substitution reads a file. */
 const SHELL_WORD = String.raw`(?:\$\(cat [\w./"$\{\}-]+\)|'[^']*'|"(?:\$\(cat [\w./$\{\}-]+\)|\\.|\$(?!\()|[^"\\$\x60])*"|\\.|[^\s;&|<>()'"\\\x60])+`;
-/** The variables whose values the images of Redis Stack, Valkey and Bitnami add to the server's command. */
-const FLAGS_VARIABLE = /^(?:REDIS_ARGS|(?:REDIS|VALKEY|KEYDB)_EXTRA_FLAGS)=(.*)/s;
 
 /** Returns the values of an option as words of a shell. It may be an argument, or part of a script. */
 function listOptionValues(words: readonly string[], option: string): string[] {

@@ -109,16 +109,14 @@ function listDataMounts(view: KeptVolumeView, spec: ServiceSpec): DirectoryMount
   const storeTargets = [...view.volumes.byOwner(spec.name)].flatMap(({ anonymous }) =>
     anonymous?.content === 'store' ? anonymous.target : [],
   );
-  return [...listDirectoryMounts(task), ...listAnonymousMounts(view, spec)].filter(
-    (mount) => {
-      const { isWritable, expanded, target, directory, source } = mount;
-      if (!isWritable || classifyStorage(expanded).kind === 'memory') return false;
-      const isFolder = source === '' || isHostFolder(directory) || isReproducibleVolume(task, spec, source);
-      if (holdsData(task, target, isFolder)) return true;
-      if (source === '') return storeTargets.includes(target);
-      return !getServiceMounts(spec).isMarkedAsCache(mount) && hasDatabaseFiles(view, mount);
-    },
-  );
+  return [...listDirectoryMounts(task), ...listAnonymousMounts(view, spec)].filter((mount) => {
+    const { isWritable, expanded, target, directory, source } = mount;
+    if (!isWritable || classifyStorage(expanded).kind === 'memory') return false;
+    const isFolder = source === '' || isHostFolder(directory) || isReproducibleVolume(task, spec, source);
+    if (holdsData(task, target, isFolder)) return true;
+    if (source === '') return storeTargets.includes(target);
+    return !getServiceMounts(spec).isMarkedAsCache(mount) && hasDatabaseFiles(view, mount);
+  });
 }
 
 /** Each slot has its own volume, so the directory is named by the service and the path. */
@@ -146,7 +144,8 @@ function listDatabases(spec: ServiceSpec, neighbors: readonly ServiceSpec[]): Se
   const clients = [spec, ...neighbors.filter(isMigration)];
   const uses = (client: ServiceSpec, other: ServiceSpec): boolean =>
     client.depends_on.some(({ service }) => service === other.name) ||
-    (other.labels[STACK_LABEL] === spec.labels[STACK_LABEL] && (PRE_DEPLOY_LABEL in client.labels || mentionsServiceHost(getSettingsText(client), other)));
+    (other.labels[STACK_LABEL] === spec.labels[STACK_LABEL] &&
+      (PRE_DEPLOY_LABEL in client.labels || mentionsServiceHost(getSettingsText(client), other)));
   return neighbors.filter(
     (other) => other.name !== spec.name && isDatabaseService(other) && clients.some((client) => uses(client, other)),
   );

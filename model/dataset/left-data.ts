@@ -172,7 +172,8 @@ function chooseReplaced(comparison: StackComparison, change: ServiceChange, moun
   // Two host folders may be two releases of code, unless a task has written to the first.
   const mayBeCode = (use: DataUse): boolean => isHostFolder(mount) && isHostFolder(use) && !hasChanged(use);
   const replaced = candidates.find(
-    (use) => use.target === mount.target && (mounts.holdsData(use) || (!mounts.isMarkedAsCache(use) && !mayBeCode(use))),
+    (use) =>
+      use.target === mount.target && (mounts.holdsData(use) || (!mounts.isMarkedAsCache(use) && !mayBeCode(use))),
   );
   if (replaced || !mounts.holdsData(mount)) return replaced;
   return candidates.find(

@@ -3,7 +3,7 @@ import type { ContainerSpec } from '../../proto/types.js';
 import { runsImageDefault } from '../directories/servers.js';
 
 /** The variables whose values the images of Redis Stack, Valkey and Bitnami add to the server's command. */
-const FLAGS_VARIABLE = /^(?:REDIS_ARGS|(?:REDIS|VALKEY|KEYDB)_EXTRA_FLAGS)=(.*)/s;
+export const FLAGS_VARIABLE = /^(?:REDIS_ARGS|(?:REDIS|VALKEY|KEYDB)_EXTRA_FLAGS)=(.*)/s;
 const BITNAMI_IMAGE = /(^|\/)bitnami(legacy|secure)?\//;
 const BITNAMI_AOF_OFF = /^(REDIS|VALKEY|KEYDB)_AOF_ENABLED=(no|false|0)$/i;
 

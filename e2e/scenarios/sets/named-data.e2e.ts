@@ -68,7 +68,9 @@ test('what a file names is data at any path, and a set comes before each migrati
     const migration = { build: '.', 'x-pre-deploy': ['sh', '-c', 'cat /version >>/data/schema'] };
     await project.writeFile({ services: { app: define(':', ['data:/data'], migration) }, volumes: { data: {} } });
     const deploy = (version: number): Promise<string> =>
-      project.type(`printf 'FROM busybox\\nCOPY version /\\n' >Dockerfile; echo ${version} >version; swarm stack deploy --build`);
+      project.type(
+        `printf 'FROM busybox\\nCOPY version /\\n' >Dockerfile; echo ${version} >version; swarm stack deploy --build`,
+      );
     const readSchema = () => project.type('swarm exec notes_app cat /data/schema');
     assert.doesNotMatch(await deploy(1), STORED_SET);
     const output = await deploy(2);

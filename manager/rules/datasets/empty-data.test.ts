@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { STACK_LABEL } from '../../../model/labels.js';
+import { CACHE_LABEL, STACK_LABEL } from '../../../model/labels.js';
 import type { ContainerSpecInput } from '../../../proto/gen/swarm/v1/ContainerSpec.js';
 import type { DeployStackRequest } from '../../../proto/gen/swarm/v1/DeployStackRequest.js';
 import { getCodec } from '../../../proto/messages.js';
@@ -27,6 +27,8 @@ function service(name: string, lines: string[], container: ContainerSpecInput = 
   const container_spec = { image: 'app:1', mounts, ...container };
   return specOf(name, { labels: { [STACK_LABEL]: 'shop' }, task_template: { container_spec } });
 }
+
+const WITH_CACHE = { labels: { [CACHE_LABEL]: '/app/cache' } };
 
 async function startShop(...specs: ServiceSpec[]): Promise<Shop> {
   const shop = await Shop.start();
@@ -104,11 +106,11 @@ test('empty data: a removal, an added volume and a cache ask nothing', async () 
     [[added]],
     [[added], { remove_services: ['worker', 'redis'] }],
     [[added], { orphans: ['old'] }],
-    [[service('web', ['files:/data', 'other:/app/cache'])], { remove_services: ['old'] }],
+    [[service('web', ['files:/data', 'other:/app/cache'], WITH_CACHE)], { remove_services: ['old'] }],
     [[service('web', [...web, 'tmp:/data/tmp', 'settings:/data/settings:ro'])]],
-    [[service('web', ['files:/data'])]],
+    [[service('web', ['files:/data'], WITH_CACHE)]],
     [[service('worker', [])]],
-    [[service('web', ['files:/old', 'new:/data'])]],
+    [[service('web', ['files:/old', 'new:/data'], WITH_CACHE)]],
     [[service('renamed', ['o:/data'])], { remove_services: ['old'] }],
     [[marked('b')]],
   ];
@@ -315,8 +317,8 @@ test('empty data: any program asks if it drops a mount to which it has written',
   const shop = await startShop(service('web', ['files:/uploads', 'pages:/app/cache']));
   const question = /^empty_data web: it would run without its data at \/uploads, .* volume files on h\d$/;
   for (const mounts of [[], ['pages:/app/cache'], ['other:/app/tmp']])
-    assert.match(listProblems(shop, [service('web', mounts)]), question);
-  assert.equal(listProblems(shop, [service('web', []), service('store', ['files:/uploads'])]), '');
+    assert.match(listProblems(shop, [service('web', mounts, WITH_CACHE)]), question);
+  assert.equal(listProblems(shop, [service('web', [], WITH_CACHE), service('store', ['files:/uploads'])]), '');
   await shop.run(service('idle', ['blank:/data']), 'unwritten');
   assert.match(listProblems(shop, [service('idle', [])]), /^empty_data /, 'it may write at any time');
   await shop.stop('idle');

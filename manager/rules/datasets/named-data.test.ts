@@ -27,7 +27,11 @@ const ask = ({ moment }: Shop, spec: ServiceSpec): string =>
 
 test("named data: a slip in a mount asks at any path, unless the owner's key makes it a cache", async () => {
   const shop = await serve(createService('events'));
-  for (const [source, target] of [['evnets', LOGS], ['events', '/tmp/kraft-logs'], ['', LOGS]] as const) {
+  for (const [source, target] of [
+    ['evnets', LOGS],
+    ['events', '/tmp/kraft-logs'],
+    ['', LOGS],
+  ] as const) {
     assert.equal(ask(shop, createService(source, { target })), 'EMPTY_DATA', `${source}:${target}`);
     assert.equal(ask(shop, createService(source, { target, labels: { [CACHE_LABEL]: LOGS } })), '');
   }

@@ -51,7 +51,12 @@ for (const [name, settings, isWritten, sets] of [
 function createSite(version: string, ...volumes: string[]): ServiceSpec {
   const spec = createAppSpec(version, { mounts: volumes });
   const { container_spec: container } = spec.task_template;
-  const folder = makeMount({ type: 'bind', source: '/srv/site', target: '/var/www/html', bind_options: { create_mountpoint: true } });
+  const folder = makeMount({
+    type: 'bind',
+    source: '/srv/site',
+    target: '/var/www/html',
+    bind_options: { create_mountpoint: true },
+  });
   const container_spec = { ...container, mounts: [folder, ...container.mounts] };
   return { ...spec, task_template: { ...spec.task_template, container_spec } };
 }

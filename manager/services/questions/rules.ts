@@ -11,10 +11,10 @@ import { findAppUpgradeRisks } from './app-upgrades.js';
 import { findIgnoredSnapshots } from './append-only.js';
 import type { QuestionContext, QuestionRule } from './context.js';
 import { findNewDatabasePasswords } from './database-password.js';
-import { findKeycloakOverlaps } from './keycloak.js';
 import { findOpenDatabases } from './open-database.js';
 import { findRarerBackups } from './rarer-backups.js';
 import { findRenamedStack } from './renamed-stack.js';
+import { findSchemaOverlaps } from './schema-overlap.js';
 import { findOmittedFiles, findOtherRepository, findReplacedEdit } from './sources.js';
 import { findChangedVariables, findEmptyVariables, findRereadValues, findUnreadBuildVariables } from './variables.js';
 import { findForeignVolumes, findSplitData, findUnrestoredBackups } from './volumes.js';
@@ -46,7 +46,7 @@ const RULES: readonly QuestionRule[] = [
   findForeignVolumes,
   findSplitData,
   findSplitAnonymousStores,
-  findKeycloakOverlaps,
+  findSchemaOverlaps,
   findNewAmbiguousNames,
 ];
 

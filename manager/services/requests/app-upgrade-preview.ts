@@ -6,7 +6,13 @@ import type { AppUpgradePreview } from '../../../proto/gen/swarm/v1/AppUpgradePr
 import type { PreviewRequest } from '../../../proto/gen/swarm/v1/PreviewRequest.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import { buildBackupPreview } from '../../data/backups/backup-plan.js';
-import { canBackUpFirst, isRollForward, listDataChanges, listProposedUpgrades, needsRehearsal } from '../../rules/specs/app-upgrades.js';
+import {
+  canBackUpFirst,
+  isRollForward,
+  listDataChanges,
+  listProposedUpgrades,
+  needsRehearsal,
+} from '../../rules/specs/app-upgrades.js';
 import { findUpgradePolicy } from '../../rules/specs/upgrade-coverage.js';
 import type { StoreMoment } from '../../store/types.js';
 

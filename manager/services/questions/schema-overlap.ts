@@ -5,7 +5,7 @@ import { createQuestion } from '../../../model/questions/question.js';
 import type { ContainerSpec, ServiceSpec } from '../../../proto/types.js';
 import type { QuestionRule } from './context.js';
 
-export const findKeycloakOverlaps: QuestionRule = ({ services }) =>
+export const findSchemaOverlaps: QuestionRule = ({ services }) =>
   services.flatMap(({ spec, before }) =>
     (before ? describeOverlap(spec, before) : []).map((text) => createQuestion('INCOMPATIBLE_DATA', [spec.name], text)),
   );
