@@ -119,8 +119,9 @@ test('a slot keeps what its tasks write to anonymous volumes', async (t) => {
     const host = hostOf(cluster, getTask('queues_jobs'));
     await cluster.swarm('stack', 'rm', '--volumes', 'queues');
     assert.doesNotMatch(await lab.must(host, ['docker', 'volume', 'ls']), new RegExp(jobs.name));
+    // If it has had a default backup by now, its record stays for that.
     assert.deepEqual(
-      (await listKept()).map((volume) => volume.name),
+      (await listKept()).filter(({ has_data }) => has_data).map((volume) => volume.name),
       [name],
     );
   });

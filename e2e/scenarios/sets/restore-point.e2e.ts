@@ -56,7 +56,7 @@ test('app upgrade: a restore point undoes it, also after the set with its base b
   assert.deepEqual(others, []);
   await cluster.swarm('stack', 'backup', 'shop');
   assert.equal((await listSets())[0], upgradeSet);
-  assert.match((await cluster.trySwarm('stack', 'backups', 'shop')).stderr, /is from before an app upgrade/);
+  assert.match(await cluster.swarm('stack', 'backups', 'shop'), /before an upgrade, until /);
 
   await cluster.swarm('stack', 'restore', '--yes', '--set', upgradeSet, 'shop');
   await until('the database answers', async () => (await ask('SELECT 1')).code === 0);
