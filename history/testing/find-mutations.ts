@@ -19,7 +19,7 @@ export async function testMutations(mutations: readonly HistoryMutation[]): Prom
   const loadWith = await plant<{ runJob: typeof runJob }>(dir, mutations, 'history/job.js');
 
   for (const mutation of mutations) {
-    test(`history: finds a daemon that ${mutation.title}`, async (t) => {
+    void test(`history: finds a daemon that ${mutation.title}`, async (t) => {
       const { only, isPromising = () => true } = mutation;
       const options = { isReal: false, shrinkAttempts: 0, only };
       const findBreak = async (seed: number, planted?: typeof mutation) =>
