@@ -8,8 +8,6 @@ import { canRunAction } from '../../protocol/roles.js';
 import { services } from '../link/cluster.js';
 import { session } from '../link/connection.js';
 import { Button, type ButtonAppearance } from '../ui/button.js';
-import { lazy } from '../ui/lazy.js';
-import { ResultToastRegion } from './confirmation.js';
 
 /** The action whose dialog is open. Its properties are the initial values of the dialog's fields. */
 export const proposedAction = signal<WebUiAction | undefined>(undefined);
@@ -24,20 +22,4 @@ const getServiceStack = (service: string): string => stackByService.value.get(se
 /** Renders nothing if the user's role does not allow the action. */
 export function ActionButton({ action, ...appearance }: ButtonAppearance & { action: WebUiAction }) {
   return isActionAllowed(action) ? <Button {...appearance} onClick={() => (proposedAction.value = action)} /> : null;
-}
-
-/** Loaded on first use. With `isSilent`, no placeholder is shown while it loads. */
-const ActionDialog = lazy(async () => (await import('./dialog.js')).ActionDialog, { isSilent: true });
-
-/** Renders the dialog of the proposed action, and the toast with the result of the last action. */
-export function ActionHost() {
-  const action = proposedAction.value;
-  return (
-    <>
-      {action && isActionAllowed(action) && (
-        <ActionDialog key={JSON.stringify(action)} action={action} onClose={() => (proposedAction.value = undefined)} />
-      )}
-      <ResultToastRegion />
-    </>
-  );
 }

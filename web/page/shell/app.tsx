@@ -6,7 +6,7 @@ import './shell.css';
 import { Lock, MapPinOff } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
 import { useEffect, useErrorBoundary, useRef } from 'preact/hooks';
-import { ActionHost } from '../actions/action-button.js';
+import { ActionHost } from '../actions/action-host.js';
 import { currentPath } from '../router.js';
 import { isLoaded, outage } from '../link/cluster.js';
 import { hasRole, session } from '../link/connection.js';
