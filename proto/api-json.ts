@@ -81,6 +81,7 @@ const OMITTED_AT_ZERO = new Set([
   'lost_manager_id',
   'holder_ids',
   'unsaved_at',
+  'has_base_backups',
   'skip',
   'env_file_dialect',
   'recovery_keys',

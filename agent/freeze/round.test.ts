@@ -48,7 +48,8 @@ const clock = new (class extends SystemClock {
 function setUp(t: TestContext, readyCheck?: ReadyCheck) {
   const [root, cgroup] = [mkdtempSync(join(tmpdir(), 'swarm-test-')), mkdtempSync(`${cgroups}/swarm-test-`)];
   const [id, data] = [basename(cgroup), join(root, 'volume/_data')];
-  for (const folder of [data, join(root, 'containers', id)]) mkdirSync(folder, { recursive: true });
+  const other = join(root, 'other/_data');
+  for (const folder of [data, other, join(root, 'containers', id)]) mkdirSync(folder, { recursive: true });
   writeFileSync(join(data, 'db'), '-');
   const child = spawn('perl', ['-e', WRITER, join(data, 'db')]);
   writeFileSync(`${cgroup}/cgroup.procs`, String(child.pid));
@@ -64,7 +65,8 @@ function setUp(t: TestContext, readyCheck?: ReadyCheck) {
   /** `missedListings`: how many listings of the running containers come before its start. */
   const writer = { Name: '/db', State: { Pid: child.pid, StartedAt: '' }, Config: {}, Mounts, missedListings: 0 };
   const engine = {
-    findVolume: () => Promise.resolve({ Name: 'data', Driver: 'local', Mountpoint: data }),
+    findVolume: (Name: string) =>
+      Promise.resolve({ Name, Driver: 'local', Mountpoint: Name === 'data' ? data : other }),
     listContainers: (_: object, all = false) =>
       Promise.resolve(all || writer.missedListings-- <= 0 ? [{ Id: id }] : []),
     client: { find: (path: string) => Promise.resolve(path === '/info' ? { DockerRootDir: root } : writer) },
@@ -78,6 +80,7 @@ function setUp(t: TestContext, readyCheck?: ReadyCheck) {
   const [volume, context] = [{ name: 'data', mark: '', isBudgeted: false }, { signal: t.signal } as NodeCallContext];
   return {
     data,
+    other,
     writer,
     volume,
     holder,
@@ -94,7 +97,7 @@ function setUp(t: TestContext, readyCheck?: ReadyCheck) {
     },
     refresh: (maxFreeze = 60_000) => service.calls['freeze-refresh']({ volume, maxFreeze }, context),
     /** Calls `interfere` after the files are copied, and before the thaw. */
-    freezeWith: (interfere: () => void) => {
+    freezeWith: (interfere: () => void, volumes = [volume]) => {
       function* receiveSignals(): Generator<string> {
         yield FREEZE_SIGNALS.freeze;
         interfere();
@@ -103,7 +106,7 @@ function setUp(t: TestContext, readyCheck?: ReadyCheck) {
       const signals = receiveSignals();
       const upload = { iterator: () => ({ next: () => Promise.resolve(signals.next()) }) };
       const barrier = { ...context, upload, download: () => Promise.resolve() } as unknown as NodeCallContext;
-      return service.calls['freeze-copy']({ volumes: [volume], maxFreeze: 60_000, coordinated: true }, barrier);
+      return service.calls['freeze-copy']({ volumes, maxFreeze: 60_000, coordinated: true }, barrier);
     },
     /** Returns the content of the frozen copy. */
     freeze: async (): Promise<string> => {
@@ -175,9 +178,24 @@ test(
       [{ ibdata1: 3e6, 'binlog.000001': 2e6 }, /The largest changing file is "\.\/ibdata1" \(2\.86 MiB\)$/],
       [{ ibdata1: 3e6, 'binlog.000001': 4e6 }, /"\.\/binlog\.000001" \(3\.81 MiB\)\. .*--skip-log-bin/],
     ] as const)
-      await assert.rejects(runOvertime(sizes), { code: 'FREEZE_OVERTIME', message });
+      await assert.rejects(runOvertime(sizes), { code: 'FREEZE_OVERTIME', message, volume: 'data' });
   },
 );
+
+test('freeze: a volume with too many names is refused before anything is copied', { skip }, async (t) => {
+  const { data, refresh } = setUp(t);
+  for (let index = 0; index < 2_000; index++) writeFileSync(join(data, String(index)), '');
+  await assert.rejects(refresh(1), { code: 'FREEZE_TOO_LARGE', message: /^data has 2,?002 files/ });
+  await refresh();
+});
+
+test('freeze: a round of two volumes names the one that was disturbed', { skip }, async (t) => {
+  const { data, other, volume, freezeWith } = setUp(t);
+  for (const [name, folder] of Object.entries({ data, other })) {
+    const freezing = freezeWith(() => writeFileSync(join(folder, 'new'), ''), [volume, { ...volume, name: 'other' }]);
+    await assert.rejects(freezing, { code: 'FREEZE_DISTURBED', volume: name });
+  }
+});
 
 test(
   "freeze: a container in crun's child cgroup is frozen, unless other cgroups are beside it",

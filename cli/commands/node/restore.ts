@@ -16,6 +16,7 @@ import { addConsentOptions } from '../consent.js';
 import type { AddCommand } from '../shared.js';
 import { restoreStack } from '../stack/restore.js';
 import { addFollowOptions, followVolumeOperations, type FollowFlags } from '../volume/follow.js';
+import { RESTORE_GAPS_HELP } from '../volume/restore-gaps.js';
 
 interface Options extends FollowFlags, ConsentOptions {
   yes?: boolean;
@@ -32,6 +33,7 @@ export const addCommand: AddCommand = (command, app) => {
 Each volume and backed-up folder of the node gets its last good backup, on a node that suits its tasks. Those tasks then start there.
 Data on other nodes stays as it is. Only if a migration, an app upgrade or a clustered store needs that,
 the command offers to restore the whole stack instead. If the host returns, its data is kept for you to compare.
+${RESTORE_GAPS_HELP}
 
 Examples:
   swarm node restore --dry-run host-2
