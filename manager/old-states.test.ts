@@ -37,7 +37,7 @@ const MIGRATED = [
     'services.database_mounts',
   ],
   ...['datasets.new', 'services.data_switch', 'services.gives_up_no_data'],
-  ...['backup_targets.password_known_to', 'volumes.new', 'volumes.purposes'],
+  ...['backup_targets.password_known_to', 'volumes.new', 'volumes.purposes', 'volumes.anonymous.stack'],
   ...['volumes.policy.backup', 'volumes.stacks', 'stack_backups.new'], // default backups
   'stack_follows.spec.interval', // the former default becomes adaptive
 ];
