@@ -112,11 +112,22 @@ export const FAULT_TYPES = [
 ] as const;
 
 export interface Fault {
-  /** `full-disk`: other files leave backups room for a few copies, or none. Only the simulator has it. */
+  /**
+   * `full-disk`: other files fill the disk to 93% if `choice` is 0, and else an app writes until it fails. Only the
+   * simulator has it.
+   */
   readonly type: (typeof FAULT_TYPES)[number] | 'full-disk';
   readonly host: string;
   /** Chooses the container, modulo their number. */
   readonly choice: number;
+}
+
+/** A write that has met a full disk. */
+export interface FailedWrite {
+  readonly at: number;
+  readonly host: string;
+  /** The part of the disk that default backups had then. */
+  readonly backupShare: number;
 }
 
 export interface RunMount {
@@ -192,6 +203,9 @@ export interface Backend {
   /** Without these, no image updates itself, and the operator deploys by hand. */
   readonly registry?: Registry;
   readonly repository?: GitRepository;
+
+  /** Those of the fault `full-disk`. */
+  readonly failedWrites?: readonly FailedWrite[];
 
   getAddress(host: string): string;
   /** As `mkdir -p`, with write access for all. */

@@ -1,6 +1,6 @@
 /** What was seen from outside during one seed. The checker gets nothing else. All times are in milliseconds. */
 import type { Millis } from '../lib/clock.js';
-import type { ContainerRun, Fault, Outcome, SiteAddress, SiteRequest, SiteResponse } from './backend.js';
+import type { ContainerRun, FailedWrite, Fault, Outcome, SiteAddress, SiteRequest, SiteResponse } from './backend.js';
 
 export interface Interval {
   readonly start: Millis;
@@ -142,6 +142,7 @@ export interface History {
   readonly pushes?: readonly PushRecord[];
   readonly followReports?: readonly FollowReport[];
   readonly mistake?: MistakeRecord | undefined;
+  readonly failedWrites?: readonly FailedWrite[] | undefined;
   readonly runs: readonly ContainerRun[];
   /** From the end of the last fault until the last calls, which are a read and a check at each node. */
   readonly recovery: Interval;

@@ -233,8 +233,12 @@ export function drawPlan(seed: number, { only, steps: kept }: PlanOptions = {}):
   const faultCount = faultTypes.length === 0 ? 0 : outage ? dice.between(0, 2) : dice.between(1, 4);
   for (let count = 0; count < faultCount; count++) insert(drawFault(dice, faultTypes, topology.hosts));
 
-  if (hasHolders && isDrawn('full-disk', 300))
-    insert({ ...drawFault(dice, ['full-disk'], topology.hosts), duration: SHORT_OUTAGE }, 2);
+  if (hasHolders && isDrawn('full-disk', 300)) {
+    const step = drawFault(dice, ['full-disk'], topology.hosts);
+    // An app that needs the whole disk gets it, even if a host is lost a moment later.
+    const choice = outage?.duration === Infinity ? 0 : step.fault.choice % 3;
+    insert({ ...step, fault: { ...step.fault, choice }, duration: SHORT_OUTAGE }, 2);
+  }
 
   const weights = commands
     .filter(([name]) => outage?.duration !== Infinity || !MANAGER_COMMANDS.includes(name))

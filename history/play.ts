@@ -106,6 +106,7 @@ export async function playPlan(
       reports: monitor.reports.toSorted((a, b) => a.at - b.at),
       ...(backend.repository && { pushes: operator.pushes, followReports: monitor.followReports }),
       mistake,
+      failedWrites: backend.failedWrites,
       runs,
       recovery,
     };

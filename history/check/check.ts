@@ -2,7 +2,7 @@
 import type { History } from '../history.js';
 import { checkAvailability } from './availability.js';
 import { checkBackups, checkSuspectBackups } from './backups.js';
-import { checkPromisedBackups } from './default-backups.js';
+import { checkFailedWrites, checkPromisedBackups } from './default-backups.js';
 import { checkDurability, checkReads } from './durability.js';
 import { checkHarmlessCommands } from './effects.js';
 import { checkPushes } from './pushes.js';
@@ -24,6 +24,7 @@ const HISTORY_CHECKS = [
   checkBackups,
   checkSuspectBackups,
   checkPromisedBackups,
+  checkFailedWrites,
   checkSavedData,
   checkRehearsals,
   checkOffers,

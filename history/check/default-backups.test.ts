@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { History } from '../history.js';
+import type { FaultRecord, History } from '../history.js';
 import { command, database, fault, judge, reportRisk, SECONDS } from './testing/histories.js';
 
 const LOSS = { ...fault('power-loss', 100, SECONDS, 'h2'), isPermanent: true };
@@ -20,6 +20,12 @@ test('a promised backup must be there after the loss of its volume, unless a sec
   const empty = command(200, 'volume use --empty shop_db1', '', { isAdvised: true });
   assert.ok(breaksPromise({ commands: [command(80, 'stack restore --yes shop'), empty] }), 'no command ends backups');
   assert.ok(!breaksPromise({ reports: [reportRisk(90, 'none')] }));
-  assert.ok(!breaksPromise({ faults: [LOSS, fault('full-disk', 85, 99)] }));
+  assert.ok(breaksPromise({ faults: [LOSS, fault('full-disk', 85, 199)] }), 'a full holder keeps its backups');
   assert.ok(!breaksPromise({ faults: [LOSS, fault('cut', 150, 210)] }));
+});
+
+test('no write may fail while backups have room to give, unless they may be the only copy', () => {
+  const isCrowded = (backupShare: number, ...faults: FaultRecord[]): boolean =>
+    judge({ failedWrites: [{ at: 150_000, host: 'h1', backupShare }], faults }).includes('crowded disk');
+  assert.deepEqual([isCrowded(0.1), isCrowded(0), isCrowded(0.1, LOSS)], [true, false, false]);
 });

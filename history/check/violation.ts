@@ -43,5 +43,13 @@ export type Violation = Base &
     | { readonly rule: 'separated volume'; readonly directories: readonly string[] }
     | { readonly rule: 'unannounced failures'; readonly site: Site; readonly calls: readonly CallRecord[] }
     | { readonly rule: 'failed rollback' | 'no recovery'; readonly site: Site; readonly output: string }
-    | { readonly rule: 'useless rehearsal' | 'copy left' | 'silent push' | 'refused project' | 'unexpected error' }
+    | {
+        readonly rule:
+          | 'crowded disk'
+          | 'useless rehearsal'
+          | 'copy left'
+          | 'silent push'
+          | 'refused project'
+          | 'unexpected error';
+      }
   );

@@ -22,6 +22,7 @@ import { Run } from '../run.js';
 import { App } from './app.js';
 import { Containers, IMAGES } from './containers.js';
 import { HostFaults } from './faults.js';
+import { DiskFiller } from './full-disk.js';
 import { Membership } from './membership.js';
 import { mountProjectFolder } from './project-folder.js';
 import { rebootHost } from './reboot.js';
@@ -47,6 +48,7 @@ class SimulatedBackend implements History.Backend {
   readonly clock: Clock;
   readonly cluster: Cluster;
   readonly calls: NodeCalls;
+  readonly failedWrites: History.FailedWrite[];
   readonly registry = new SimulatedRegistry(() => this.cluster.hosts);
   readonly repository: SimulatedRepository;
   readonly #containers: Containers;
@@ -87,7 +89,9 @@ class SimulatedBackend implements History.Backend {
     this.calls.saveMemory = (host, containerId) => this.#containers.saveMemory(host, containerId);
     this.#routing = new Routing(this.cluster, this.#containers, around);
     this.#app = new App(this.#routing, this.calls, around);
-    this.#faults = new HostFaults(this.cluster, this.#containers);
+    const filler = new DiskFiller(this.calls.holders, around.clock);
+    this.failedWrites = filler.failedWrites;
+    this.#faults = new HostFaults(this.cluster, this.#containers, filler);
     this.#membership = new Membership(this.cluster, around);
     this.#terminal = new Terminal(this.cluster, { ...around, trace: ignore });
     this.repository = new SimulatedRepository(this.clock, this.#terminal);

@@ -2,19 +2,20 @@
 import type { Fault } from '../../../history/backend.js';
 import type { Cancel } from '../../../lib/clock.js';
 import type { Cluster } from '../cluster.js';
-import { ROOMY_DISK_BYTES } from '../host/disk.js';
 import type { Host } from '../host/host.js';
-import { BYTES } from '../host/vault.js';
 import type { Containers } from './containers.js';
+import type { DiskFiller } from './full-disk.js';
 
 export class HostFaults {
   readonly #cluster: Cluster;
   readonly #containers: Containers;
+  readonly #filler: DiskFiller;
   readonly #active = new Set<Fault>();
 
-  constructor(cluster: Cluster, containers: Containers) {
+  constructor(cluster: Cluster, containers: Containers, filler: DiskFiller) {
     this.#cluster = cluster;
     this.#containers = containers;
+    this.#filler = filler;
   }
 
   /** Whether the daemon answers commands. That also concerns a host in no swarm, whose daemon is not simulated. */
@@ -41,8 +42,7 @@ export class HostFaults {
       case 'cut':
         return network.cut(host.ip, addresses);
       case 'full-disk':
-        Object.assign(host.disk, { size: 100 * BYTES, otherBytes: (83 - (choice % 3) * 1.5) * BYTES });
-        return () => void Object.assign(host.disk, { size: ROOMY_DISK_BYTES, otherBytes: 0 });
+        return choice === 0 ? this.#filler.fillTo(host, 0.93) : this.#filler.flood(host);
       case 'stall-daemon':
         return host.daemon?.stall();
       case 'stall-engine':
