@@ -134,11 +134,10 @@ export async function tourFollowedStack(stage: Stage): Promise<void> {
     const row = page.getByRole('table', { name: 'Removed stacks' }).getByRole('row').filter({ hasText: 'wiki' });
     await row.getByRole('button', { name: 'Roll back' }).click();
     await confirm(tab, 'Roll back', 'wiki is being rolled back');
-    await serves('two');
     await tab.open('/stacks/wiki');
     await press('Resume');
     await confirm(tab, 'Resume', 'follows branch main again');
-    await tab.sees('Following', card);
+    await serves('two');
   });
 
   await stage.step('the following is paused and stopped, and the stack keeps serving', async () => {

@@ -110,7 +110,7 @@ export function StacksView() {
         ) : (
           <DataTable
             label="Stacks"
-            columns={follows.size > 0 ? [...COLUMNS, BRANCH_COLUMN] : COLUMNS}
+            columns={followed.length > 0 ? [...COLUMNS, BRANCH_COLUMN] : COLUMNS}
             rows={rows}
             getKey={({ name }) => name}
             pageSize={50}
