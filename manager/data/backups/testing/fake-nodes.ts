@@ -193,7 +193,10 @@ export class FakeNodes {
       backup.counts = true;
       if (suspect) backup.suspect = true;
       const alike = snapshots.filter((each) => each.counts && each.suspect === backup.suspect);
-      for (const old of listExpiredBackups(alike, request)) snapshots.splice(snapshots.indexOf(old), 1);
+      // So that tests can count the backups in a user's target, these expire only by a `keep` with nothing but `last`.
+      const { last: _, ...periods } = request.keep;
+      if (repository.held || Object.values(periods).every((count) => count === 0))
+        for (const old of listExpiredBackups(alike, request)) snapshots.splice(snapshots.indexOf(old), 1);
       return { backup, warnings: [], disk: this.targetDisk };
     },
     'backup-list': ({ repository, withSuspect }) => ({
