@@ -14,7 +14,9 @@ import { ignoreVanished, toAbsolutePath, type TreePath } from './tree.js';
 import { isWrittenFile, type ContainerLifetime } from './written.js';
 
 /** Folders of compiled templates, build output, dependencies and sockets, besides those of `isDisposablePath`. */
-const GENERATED_FOLDER = new RegExp(`^/(var/)?run/|/(${GENERATED_FOLDERS.map(RegExp.escape).join('|')})/`);
+const GENERATED_FOLDER = new RegExp(
+  `^/(var/)?run/|/(${GENERATED_FOLDERS.map((name) => RegExp.escape(name)).join('|')})/`,
+);
 const GENERATED_FILE = /(\.(log(\.[\d-]+)?(\.gz)?|pid|lock|tmp|temp|cache|pyc|class)|\/sess_\w+|[/_.-]cache[^/]*)$/;
 const CODE_FILE = /\.(php|phtml|inc|[cm]?js|[jt]sx|ts|map|s?css|html?|twig|tpl|erb|rb|py|jar|war|jsp|so|sh|htaccess)$/;
 const UPLOAD_FOLDER = /[/_.-](uploads?|attachments)\//;

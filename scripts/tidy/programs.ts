@@ -27,7 +27,12 @@ function listWords(program: KnownProgram): string[] {
 
 const PATTERNS = PROGRAMS.map((program) => ({
   name: program.name,
-  pattern: new RegExp(`(?<![a-z])(${listWords(program).map(RegExp.escape).join('|')})(?![a-z])`, 'i'),
+  pattern: new RegExp(
+    `(?<![a-z])(${listWords(program)
+      .map((word) => RegExp.escape(word))
+      .join('|')})(?![a-z])`,
+    'i',
+  ),
 }));
 
 export function checkPrograms(files: readonly ProjectFile[]): Finding[] {
