@@ -228,3 +228,27 @@ test('recovery: a locked manager must be unlocked first; a backup of its swarm n
   await unary(host.local, 'Unlock', { unlock_key });
   assert.equal((await unary(host.control, 'ListNodes', {})).nodes.length, 2); // its former self and the new one
 });
+
+test('backup: a worker of a locked swarm restores it as the same node, once no manager answers', async (t) => {
+  const [manager, worker, stranger] = await Promise.all([started(t), started(t), started(t)]);
+  await Promise.all([manager.init(), stranger.init()]);
+  const { node_id } = await worker.joinAs('worker', manager);
+  await unary(manager.control, 'CreateService', web(2));
+  await tasksIn(manager, 'running', 2);
+  const { version, spec } = await unary(manager.control, 'GetCluster', {});
+  const locked = { ...spec, encryption_config: { auto_lock_managers: true } };
+  await unary(manager.control, 'UpdateCluster', { version: must(version, 'a version').index, spec: locked });
+  const { unlock_key } = await unary(manager.control, 'GetUnlockKey', {});
+  const [file, running] = [await backup(manager), await containers(worker)];
+
+  await assert.rejects(restore(worker, file, unlock_key), { message: /a manager still answers at/ });
+  await manager.stop();
+  await assert.rejects(restore(worker, await backup(stranger)), { message: /already part of a swarm/ });
+  const restored = await restore(worker, file, unlock_key);
+  assert.deepEqual([restored.same_node, restored.node_id, running.length], [true, node_id, 1]);
+  assert.equal((await worker.status()).manager?.leader, true);
+  assert.deepEqual((await containers(worker)).slice(0, 1), running);
+  await worker.stop();
+  await worker.start();
+  assert.equal((await worker.status()).state, 'locked');
+});
