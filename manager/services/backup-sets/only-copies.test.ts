@@ -170,3 +170,17 @@ test('a set is not listed as good while the holder of one of its volumes is away
   await world.cluster.setUp(holder);
   assert.deepEqual(await listStates(), [false]);
 });
+
+test('restored managers say that a volume has no backup only after they have searched the nodes', async () => {
+  const world = await DefaultWorld.open({ a: 'h3' });
+  await world.write('first');
+  const readProblems = (): string => JSON.stringify(buildTestHealth(world.cluster).troubles);
+  await updateCluster(world, { unsearched_nodes: ['h2', 'h3'] });
+  await world.cluster.setDown('h3');
+  assert.match(readProblems(), /wait for the search for backups on h2\b/);
+  assert.doesNotMatch(readProblems(), /has no backup|--empty/);
+  await updateCluster(world, { unsearched_nodes: ['h3'] });
+  await world.pass(MINUTE);
+  assert.match(readProblems(), /--empty.*has no backup/);
+  assert.doesNotMatch(readProblems(), /wait for the search/);
+});

@@ -130,8 +130,12 @@ export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
     },
     volume: ({ object }) => this.#enqueueVolumeUsers(object.name),
     cluster: (event) => {
-      if (event.action === 'update' && event.old.feature_level !== event.object.feature_level) this.enqueueAll();
-      if (event.action !== 'update' || event.old.spec.on_loss === event.object.spec.on_loss) return;
+      if (event.action !== 'update') return;
+      const { old, object } = event;
+      if (old.feature_level !== object.feature_level) this.enqueueAll();
+      // The advice in a waiting task's status depends on the search for backups.
+      const isSearchAsBefore = old.unsearched_nodes.length === object.unsearched_nodes.length;
+      if (old.spec.on_loss === object.spec.on_loss && isSearchAsBefore) return;
       for (const { name } of this.options.store.view.volumes.values()) this.#enqueueVolumeUsers(name);
       for (const id of this.#strandedServices) this.enqueue(id);
     },

@@ -92,6 +92,8 @@ export class HolderLoop extends KeyedLoop<HolderLoopOptions> {
   readonly #missed = new Set<string>();
   /** The repositories in which this leader has looked for backups that restored managers do not know. */
   readonly #readIds = new Set<string>();
+  /** The nodes whose last or running measurement may have begun before the former holder of their folders was down. */
+  readonly #adopters = new Set<string>();
 
   protected reconcile(nodeId: string): Promise<void> {
     const { store, callNode, clock, log } = this.options;
@@ -124,8 +126,7 @@ export class HolderLoop extends KeyedLoop<HolderLoopOptions> {
     if (Iterator.from(view.heldRepositories.values()).every((record) => isHolderUp(view, record))) return;
     this.enqueueEach(view.nodes.values(), ({ id }) => {
       if (!this.#mayHaveFolders(id)) return;
-      // Its last measurement may have been before the former holder was down.
-      this.#measurements.delete(id);
+      this.#adopters.add(id);
       this.enqueue(id);
     });
   }
@@ -146,6 +147,7 @@ export class HolderLoop extends KeyedLoop<HolderLoopOptions> {
 
   async #tend(caller: HolderCaller, nodeId: string): Promise<void> {
     await removeDiscarded(caller, nodeId);
+    if (this.#adopters.delete(nodeId)) this.#measurements.delete(nodeId);
     if (!this.#isMeasurementDue(nodeId)) return;
     const measurement = { at: caller.clock.monotonic(), ...this.#readEvictionState(nodeId) };
     await this.#keepToBudget(caller, nodeId);
