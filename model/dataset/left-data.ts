@@ -1,6 +1,20 @@
 /**
  * Finds the data that a user's change would leave behind. Compose has no name for "the data of this service", so this
  * is where the one guess is made: which new directory takes the place of which old one. A guess only asks.
+ *
+ * For example, a service has written to the volume `a`, which it mounts as `a:/data`:
+ *
+ * | its mounts after the change                       | finding       | found by                |
+ * | ------------------------------------------------- | ------------- | ----------------------- |
+ * | `b:/data`, where `b` is new                       | `empty`       | `judgeNewDirectory`     |
+ * | the same, where a neighbor has written to `b`     | `foreign`     | `judgeNewDirectory`     |
+ * | the same, where another stack has used `b`        | `other_stack` | `judgeNewDirectory`     |
+ * | the same, where it has had `b` itself before `a`  | `older`       | `findReturnToOlderData` |
+ * | `a:/data` and `b:/data/uploads`                   | `covered`     | `findCoveredFolder`     |
+ * | `a:/srv/data`, with a new image                   | `retargeted`  | `listRetargeted`        |
+ * | none                                              | `unmounted`   | `listUnmounted`         |
+ *
+ * In each finding, `left` is the service's use of `a`.
  */
 import { posix } from 'node:path';
 import { makeDatasetUse } from '../../proto/blank.js';
@@ -55,21 +69,7 @@ export type LeftData = { spec: ServiceSpec; left: DataUse } & (
 );
 
 export function findLeftData(comparison: StackComparison, change: ServiceChange): LeftData[] {
-  const { mounts, stored } = change;
-  const former = stored ? getServiceMounts(stored.spec).writable : change.before;
-  // The same path may be on another node, and tasks may wait for other data than the specification has.
-  const isDisplaced = (mount: TrackedMount): boolean =>
-    change.dropped.some((use) => use.target === mount.target && (isSameDataFolder(use, mount) || !use.is_bound));
-  const isContinued = (mount: TrackedMount): boolean =>
-    (former.some((old) => isSameDataFolder(old, mount)) && !isDisplaced(mount)) ||
-    change.before.some((use) => mounts.isOriginal(mount, use));
-  const atMounts = mounts.writable.flatMap((mount) => {
-    if (mounts.isMarkedAsCache(mount) && !change.dropped.some(({ database }) => database !== '')) return [];
-    const replacement = isContinued(mount)
-      ? findReturnToCopy(change, mount)
-      : (findReturn(comparison, change, mount) ?? findNewDirectory(comparison, change, mount));
-    return replacement ?? findCoveredFolder(comparison.view, change, mount) ?? [];
-  });
+  const atMounts = change.mounts.writable.flatMap((mount) => judgeMount(comparison, change, mount) ?? []);
   const isExplained = (use: DataUse): boolean => atMounts.some(({ left }) => isSameLocation(left, use));
   const others = [...listUnmounted(comparison, change), ...listRetargeted(comparison, change)].filter(
     ({ left }, index, all) =>
@@ -78,8 +78,34 @@ export function findLeftData(comparison: StackComparison, change: ServiceChange)
   return [...atMounts, ...others];
 }
 
-/** A folder is copied into its volume only once, so that lacks what the service has written after a return to the folder. */
-function findReturnToCopy({ mounts, uses, before }: ServiceChange, mount: TrackedMount): LeftData | undefined {
+/** Finds the data whose place one mount takes. */
+function judgeMount(comparison: StackComparison, change: ServiceChange, mount: TrackedMount): LeftData | undefined {
+  const dropsDatabase = change.dropped.some(({ database }) => database !== '');
+  if (change.mounts.isMarkedAsCache(mount) && !dropsDatabase) return undefined;
+  const replacement = keepsDirectory(change, mount)
+    ? findReturnToConvertedVolume(change, mount)
+    : (findReturnToOlderData(comparison, change, mount) ?? judgeNewDirectory(comparison, change, mount));
+  return replacement ?? findCoveredFolder(comparison.view, change, mount);
+}
+
+/** Whether the mount has the files that the service has until the change, or their converted copy. */
+function keepsDirectory({ mounts, stored, before, dropped }: ServiceChange, mount: TrackedMount): boolean {
+  const former = stored ? getServiceMounts(stored.spec).writable : before;
+  // The same path may be on another node, and tasks may wait for other data than the specification has.
+  const hasOtherFiles = dropped.some(
+    (use) => use.target === mount.target && (isSameDataFolder(use, mount) || !use.is_bound),
+  );
+  return (
+    (former.some((old) => isSameDataFolder(old, mount)) && !hasOtherFiles) ||
+    before.some((use) => mounts.isOriginal(mount, use))
+  );
+}
+
+/**
+ * A folder is copied into its volume only once. So if a service goes from `./data` to the volume, back to `./data`, and
+ * to the volume again, that lacks what it has written in between.
+ */
+function findReturnToConvertedVolume({ mounts, uses, before }: ServiceChange, mount: TrackedMount): LeftData | undefined {
   const older = uses.find((use) => isSameLocation(use, mount) && use.bound_epoch > 0 && !use.is_bound);
   if (!older) return undefined;
   const left = before.find(
@@ -89,14 +115,17 @@ function findReturnToCopy({ mounts, uses, before }: ServiceChange, mount: Tracke
   return left && { kind: 'older', spec: mounts.spec, mount, older, left };
 }
 
-/** Finds what the service has written elsewhere since it last had the mount's directory. */
-function findReturn({ view }: StackComparison, change: ServiceChange, mount: TrackedMount): LeftData | undefined {
+/**
+ * Finds what the service has written elsewhere since it last had the mount's directory. After `a`, `b` and `a` again,
+ * `older` is its use of `a`, and `left` that of `b`. Of several later uses, it names the one that matters most.
+ */
+function findReturnToOlderData({ view }: StackComparison, change: ServiceChange, mount: TrackedMount): LeftData | undefined {
   const { mounts, uses, before, stored, isKept } = change;
   const earlier = uses.filter((use) => isSameDataFolder(use, mount) || mounts.isOriginal(mount, use));
   const older = findLastUse(view, mounts, earlier, mount) ?? earlier.find((use) => mounts.isOriginal(mount, use));
   const isConverted = (use: DataUse): boolean =>
     stored !== undefined && getServiceMounts(stored.spec).isOriginal(use, mount);
-  const isLater = (use: DataUse): boolean => {
+  const hasLaterWrites = (use: DataUse): boolean => {
     if (!older || isConverted(use)) return isConverted(use);
     const epoch = older.bound_epoch - Number(before.includes(use));
     if (use.change_epoch > epoch) return true;
@@ -106,7 +135,7 @@ function findReturn({ view }: StackComparison, change: ServiceChange, mount: Tra
     return use.served_epoch > 0 && getLastWrite(use) > getLastWrite(older);
   };
   // After a change of the image, the newer directory may be gone together with its target.
-  const isInPlace = ({ target }: DataUse): boolean =>
+  const isReplacedByMount = ({ target }: DataUse): boolean =>
     arePathsNested(target, mount.target) ||
     (older !== undefined && hasChanged(older) && !mounts.all.some((other) => arePathsNested(other.target, target)));
   // The program does not look for its files at another target while this mount has the old one.
@@ -115,25 +144,25 @@ function findReturn({ view }: StackComparison, change: ServiceChange, mount: Tra
     [use, older].every((each) => each?.target === mount.target) &&
     !earlier.includes(use) &&
     !keepsFiles(view, mount, use);
-  const rank = (use: DataUse): number => 2 * Number(isData(view, mounts, use)) + Number(use.target === mount.target);
+  const rankRelevance = (use: DataUse): number => 2 * Number(isData(view, mounts, use)) + Number(use.target === mount.target);
   // An automatic rollback minds only served data, so a later directory without any must not stand in for that.
-  const isServed = (use: DataUse): number => Number(hasServed(view, mounts, use, older?.bound_epoch ?? 0));
+  const rankServed = (use: DataUse): number => Number(hasServed(view, mounts, use, older?.bound_epoch ?? 0));
   const [left] = uses
-    .filter((use) => (!isKept(use) || isDisplaced(use)) && !use.is_cache && isInPlace(use) && isLater(use))
-    .sort((a, b) => isServed(b) - isServed(a) || rank(b) - rank(a) || b.bound_epoch - a.bound_epoch);
-  if (!left || (rank(left) === 0 && !arePathsNested(left.target, mount.target))) return undefined;
+    .filter((use) => (!isKept(use) || isDisplaced(use)) && !use.is_cache && isReplacedByMount(use) && hasLaterWrites(use))
+    .sort((a, b) => rankServed(b) - rankServed(a) || rankRelevance(b) - rankRelevance(a) || b.bound_epoch - a.bound_epoch);
+  if (!left || (rankRelevance(left) === 0 && !arePathsNested(left.target, mount.target))) return undefined;
   return { kind: isData(view, mounts, left) ? 'older' : 'older_files', spec: mounts.spec, mount, older, left };
 }
 
 /** Says what the service finds in a directory that takes the place of data. Returns undefined if that is no surprise. */
-function findNewDirectory(
+function judgeNewDirectory(
   comparison: StackComparison,
   change: ServiceChange,
   mount: TrackedMount,
 ): LeftData | undefined {
   const { view } = comparison;
   const { spec } = change.mounts;
-  const left = chooseReplaced(comparison, change, mount);
+  const left = guessReplacedUse(comparison, change, mount);
   if (!left) return undefined;
   const isOwn = ({ owner }: DataUse): boolean => owner === spec.name || change.predecessors.includes(owner);
   const uses = listDirectoryUses(view, mount).filter((use) => isSameDataFolder(use, mount));
@@ -162,7 +191,7 @@ function findNewDirectory(
 }
 
 /** Returns the directory that was at the mount's target, or else any data that the stack stops using now. */
-function chooseReplaced(comparison: StackComparison, change: ServiceChange, mount: TrackedMount): DataUse | undefined {
+function guessReplacedUse(comparison: StackComparison, change: ServiceChange, mount: TrackedMount): DataUse | undefined {
   const { mounts, dropped, stored } = change;
   const unused = comparison.listUnused(change);
   // A service that returns under an earlier name takes over from the one that the stack has now. Its own directories
@@ -257,6 +286,7 @@ const continues = (mounts: ServiceMounts, mount: TrackedMount, use: DataUse): bo
 function listUnmounted(comparison: StackComparison, change: ServiceChange): LeftData[] {
   const { mounts, before, dropped, stored } = change;
   const { spec } = mounts;
+  // With `a:/data` and `b:/data/uploads`, the removal of `b` shows the empty folder of `a` in its place.
   const isUncovered = (use: DataUse): boolean =>
     mounts.writable.some((outer) => {
       const former = before.find((each) => continues(mounts, outer, each)) ?? outer;
