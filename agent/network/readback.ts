@@ -7,7 +7,7 @@ import { getErrorMessage, swarmError } from '../../lib/errors.js';
 import { canonicalizeAddress } from '../../lib/ip.js';
 import { isVxlan, parseDeviceVni, WIREGUARD_DEVICE } from '../../host/network/device-names.js';
 import { entryKey, type KernelEntries } from './kernel-entries.js';
-import { buildChainRules, hasBackendIndex, isDynamicChain, isSetName, type SetName } from '../../host/network/table.js';
+import { buildChainRules, hasBackendIndex, isDynamicChain, isSetName, SETS, type SetName } from '../../host/network/table.js';
 
 /** A network device of the host. */
 export interface HostDevice {
@@ -198,29 +198,13 @@ function toParsedTable({ nftables }: { nftables: NftObject[] }): ParsedNftTable 
 
 function addElement(entries: KernelEntries, set: SetName, element: NftElement): void {
   const [key, value] = Array.isArray(element) ? [element[0], formatValue(element[1])] : [element, ''];
-  const text = formatKey(key, PROTOCOL_PART[set]);
+  const text = formatKey(key, findProtocolPart(set));
   entries.set(entryKey.element(set, hasBackendIndex(set) ? text.replace(/[^ ]+$/, parseBackendIndex) : text), value);
 }
 
-/**
- * For our nftables sets of published ports, whose keys contain a protocol, the index of the protocol in the key. `idle`
- * has ports without a task behind them, and `led` those that are forwarded to tasks. The sets with "at" in their names
- * are for ports at one host address, which comes first in the key.
- */
-const PROTOCOL_PART: Partial<Record<SetName, number>> = {
-  ports: 0,
-  port_targets: 0,
-  port_backends: 0,
-  port_backends6: 0,
-  idle: 0,
-  led: 0,
-  led6: 0,
-  ports_at: 1,
-  port_at_targets: 1,
-  port_at_backends: 1,
-  idle_at: 1,
-  led_at: 1,
-};
+/** Returns the index of the protocol in the set's keys, or -1. */
+const findProtocolPart = (set: SetName): number =>
+  SETS[set].declaration.split(' . ').findIndex((part) => part.endsWith('inet_proto'));
 
 /** On a system without a list of protocols, nft prints their numbers. */
 const PROTOCOLS: Record<string, string> = { '6': 'tcp', '17': 'udp', '132': 'sctp' };
