@@ -192,6 +192,7 @@ const NEVER_SHOWN = new Set([
   'private_copy_nodes',
   'content_id',
   'is_backup_due',
+  'target_disk',
   'round',
   'previous_set',
   'base_set',

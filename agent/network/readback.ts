@@ -7,7 +7,14 @@ import { getErrorMessage, swarmError } from '../../lib/errors.js';
 import { canonicalizeAddress } from '../../lib/ip.js';
 import { isVxlan, parseDeviceVni, WIREGUARD_DEVICE } from '../../host/network/device-names.js';
 import { entryKey, type KernelEntries } from './kernel-entries.js';
-import { buildChainRules, hasBackendIndex, isDynamicChain, isSetName, SETS, type SetName } from '../../host/network/table.js';
+import {
+  buildChainRules,
+  hasBackendIndex,
+  isDynamicChain,
+  isSetName,
+  SETS,
+  type SetName,
+} from '../../host/network/table.js';
 
 /** A network device of the host. */
 export interface HostDevice {

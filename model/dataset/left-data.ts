@@ -105,7 +105,10 @@ function keepsDirectory({ mounts, stored, before, dropped }: ServiceChange, moun
  * A folder is copied into its volume only once. So if a service goes from `./data` to the volume, back to `./data`, and
  * to the volume again, that lacks what it has written in between.
  */
-function findReturnToConvertedVolume({ mounts, uses, before }: ServiceChange, mount: TrackedMount): LeftData | undefined {
+function findReturnToConvertedVolume(
+  { mounts, uses, before }: ServiceChange,
+  mount: TrackedMount,
+): LeftData | undefined {
   const older = uses.find((use) => isSameLocation(use, mount) && use.bound_epoch > 0 && !use.is_bound);
   if (!older) return undefined;
   const left = before.find(
@@ -119,7 +122,11 @@ function findReturnToConvertedVolume({ mounts, uses, before }: ServiceChange, mo
  * Finds what the service has written elsewhere since it last had the mount's directory. After `a`, `b` and `a` again,
  * `older` is its use of `a`, and `left` that of `b`. Of several later uses, it names the one that matters most.
  */
-function findReturnToOlderData({ view }: StackComparison, change: ServiceChange, mount: TrackedMount): LeftData | undefined {
+function findReturnToOlderData(
+  { view }: StackComparison,
+  change: ServiceChange,
+  mount: TrackedMount,
+): LeftData | undefined {
   const { mounts, uses, before, stored, isKept } = change;
   const earlier = uses.filter((use) => isSameDataFolder(use, mount) || mounts.isOriginal(mount, use));
   const older = findLastUse(view, mounts, earlier, mount) ?? earlier.find((use) => mounts.isOriginal(mount, use));
@@ -144,12 +151,17 @@ function findReturnToOlderData({ view }: StackComparison, change: ServiceChange,
     [use, older].every((each) => each?.target === mount.target) &&
     !earlier.includes(use) &&
     !keepsFiles(view, mount, use);
-  const rankRelevance = (use: DataUse): number => 2 * Number(isData(view, mounts, use)) + Number(use.target === mount.target);
+  const rankRelevance = (use: DataUse): number =>
+    2 * Number(isData(view, mounts, use)) + Number(use.target === mount.target);
   // An automatic rollback minds only served data, so a later directory without any must not stand in for that.
   const rankServed = (use: DataUse): number => Number(hasServed(view, mounts, use, older?.bound_epoch ?? 0));
   const [left] = uses
-    .filter((use) => (!isKept(use) || isDisplaced(use)) && !use.is_cache && isReplacedByMount(use) && hasLaterWrites(use))
-    .sort((a, b) => rankServed(b) - rankServed(a) || rankRelevance(b) - rankRelevance(a) || b.bound_epoch - a.bound_epoch);
+    .filter(
+      (use) => (!isKept(use) || isDisplaced(use)) && !use.is_cache && isReplacedByMount(use) && hasLaterWrites(use),
+    )
+    .sort(
+      (a, b) => rankServed(b) - rankServed(a) || rankRelevance(b) - rankRelevance(a) || b.bound_epoch - a.bound_epoch,
+    );
   if (!left || (rankRelevance(left) === 0 && !arePathsNested(left.target, mount.target))) return undefined;
   return { kind: isData(view, mounts, left) ? 'older' : 'older_files', spec: mounts.spec, mount, older, left };
 }
@@ -191,7 +203,11 @@ function judgeNewDirectory(
 }
 
 /** Returns the directory that was at the mount's target, or else any data that the stack stops using now. */
-function guessReplacedUse(comparison: StackComparison, change: ServiceChange, mount: TrackedMount): DataUse | undefined {
+function guessReplacedUse(
+  comparison: StackComparison,
+  change: ServiceChange,
+  mount: TrackedMount,
+): DataUse | undefined {
   const { mounts, dropped, stored } = change;
   const unused = comparison.listUnused(change);
   // A service that returns under an earlier name takes over from the one that the stack has now. Its own directories
