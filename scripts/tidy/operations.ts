@@ -36,6 +36,7 @@ const READERS = {
     'manager/services/backup-sets/stack-run.ts',
     'manager/services/backup-sets/restore.ts',
     'manager/services/backup-sets/execute-operation.ts',
+    'manager/services/backup-sets/retention.ts',
     'model/volume/drain-moves.ts',
   ],
   'they keep what an operation uses, or look for what it has left': [
