@@ -7,7 +7,7 @@ import { OtherSwarmDetector } from './cluster/dispatcher/other-swarm-detector.js
 import { MembersLoop } from './cluster/members/members-loop.js';
 import { HostPathSurveyor } from './data/host-paths/surveyor.js';
 import { createWorkerCopy } from './cluster/recovery/backup.js';
-import { WorkerCopyLoop } from './cluster/recovery/worker-copy-loop.js';
+import { WorkerCopyLoop } from './data/backups/worker-copy-loop.js';
 import { createCoreLoops } from './core-loops.js';
 import type { ManagerFoundation } from './foundation.js';
 import type { LoopOptions } from './loops/keyed-loop.js';

@@ -19,13 +19,8 @@ import { isBeingMoved, isBeingRestored, isPromoting } from '../volume/activity.j
 import { isWalReceiver } from '../volume/archive.js';
 import { findLatestBackupAge } from '../volume/backup-age.js';
 import { resolveOnLossPolicy } from '../volume/binding.js';
-import {
-  listUnsearchedNodes,
-  tryRecoveryOptions,
-  type LostNodesAdvice,
-  type RecoveryOption,
-} from '../volume/doubts.js';
-import { listAwaitedHolders, listFallbacks } from '../volume/fallbacks.js';
+import { tryRecoveryOptions, type LostNodesAdvice, type RecoveryOption } from '../volume/doubts.js';
+import { listAwaitedHolders, listFallbacks, listUnsearchedNodes } from '../volume/fallbacks.js';
 import { formatRecordName } from '../volume/host-folder.js';
 import {
   adviseOnNodeRestore,

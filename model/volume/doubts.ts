@@ -21,6 +21,7 @@ import {
   hasSurvivingMajority,
   listAwaitedHolders,
   listFallbacks,
+  listUnsearchedNodes,
   findStandbyFallback,
   wasUsedSinceSplit,
   type VolumeFallback,
@@ -137,10 +138,6 @@ export const tryRecoveryOptions = (volume: Volume, view: DoubtView, context: Rec
 
 export const listRecoveryOptions = (volume: Volume, view: DoubtView, context: RecoveryContext = {}): string[] =>
   tryRecoveryOptions(volume, view, context).map(({ text }) => text);
-
-/** Returns the nodes on which recovered managers have yet to look for backups. One that is down cannot be asked. */
-export const listUnsearchedNodes = (view: Pick<DoubtView, 'nodes' | 'cluster'>): string[] =>
-  (view.cluster()?.unsearched_nodes ?? []).filter((id) => (view.nodes.get(id)?.status.state ?? 'down') !== 'down');
 
 const hasBackup = (volume: Volume, view: DoubtView): boolean =>
   listFallbacks(volume, view).some(({ kind }) => kind === 'backup');

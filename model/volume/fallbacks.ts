@@ -4,7 +4,7 @@
  * ranking. Pure.
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
-import type { Node, Volume, VolumeCopy } from '../../proto/types.js';
+import type { Cluster, Node, Volume, VolumeCopy } from '../../proto/types.js';
 import { getNodeName } from '../node/name.js';
 import { isForcingFailover } from './activity.js';
 import { findLatestBackupAge, type BackupAge } from './backup-age.js';
@@ -131,6 +131,10 @@ export function findStandbyFallback(volume: Volume): (VolumeFallback & { nodeId:
 /** Returns the nodes that are down, and without which the volume's last backup cannot be read. */
 export const listAwaitedHolders = ({ backup_status: status, node_id }: Volume, { nodes }: NodeView): string[] =>
   isBackupReachable(status, nodes) ? [] : status.holder_ids.filter((id) => id !== node_id && nodes.get(id));
+
+/** Returns the nodes on which recovered managers have yet to look for backups. One that is down cannot be asked. */
+export const listUnsearchedNodes = (view: NodeView & { cluster(): Cluster | undefined }): string[] =>
+  (view.cluster()?.unsearched_nodes ?? []).filter((id) => (view.nodes.get(id)?.status.state ?? 'down') !== 'down');
 
 function findBackupFallback(volume: Volume, view: NodeView & VolumeRecordLookup): VolumeFallback | undefined {
   const age = isBackupReachable(volume.backup_status, view.nodes) ? findLatestBackupAge(volume, view) : undefined;

@@ -9,7 +9,7 @@ import { must } from '../../lib/assert.js';
 import type { Clock } from '../../lib/clock.js';
 import { hasCode, getErrorMessage, swarmError } from '../../lib/errors.js';
 import { openBackup, type OpenedBackup } from '../../manager/cluster/recovery/backup.js';
-import { restoreFilesets } from '../../manager/cluster/recovery/copied-filesets.js';
+import { restoreFilesets } from '../../manager/data/backups/copied-filesets.js';
 import { FilesetStore } from '../../manager/data/filesets/fileset-store.js';
 import { fetchVolumeRecords } from '../../model/warnings/volume-context.js';
 import { listRecoveryWarnings } from '../../model/warnings/recovery.js';

@@ -12,7 +12,7 @@ import { countPiecesBytes, type BufferList } from '../../../lib/pieces.js';
 import { listWorkersWithCopy, STATE_FILE } from '../../../model/node/worker-copies.js';
 import type { Cluster, Node } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
-import type { FilesetStore } from '../../data/filesets/fileset-store.js';
+import type { FilesetStore } from '../filesets/fileset-store.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
 import { OBJECT_KINDS } from '../../store/kinds.js';
 import type { StoreEventHandlers } from '../../store/watches.js';

@@ -8,8 +8,8 @@ import { isMissingFile } from '../../../lib/files.js';
 import type { BufferList } from '../../../lib/pieces.js';
 import { openPieces, sealPieces } from '../../../lib/seal.js';
 import type { FilesetRef } from '../../../proto/gen/swarm/v1/FilesetRef.js';
-import { getFilesetKey, type FilesetStore } from '../../data/filesets/fileset-store.js';
-import { listNeededFilesets } from '../../data/filesets/needed.js';
+import { getFilesetKey, type FilesetStore } from '../filesets/fileset-store.js';
+import { listNeededFilesets } from '../filesets/needed.js';
 import type { StoreView } from '../../store/types.js';
 
 const SEAL_CONTEXT = 'swarm-ts fileset';
