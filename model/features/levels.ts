@@ -11,6 +11,8 @@ export const ANONYMOUS_CONTENT_LEVEL = 25;
 export const WORKER_COPIES_LEVEL = 25;
 /** From this level on, the record of a stack's backups pins sets, and says since when it lacks its first one. */
 export const PINNED_SETS_LEVEL = 25;
+/** From this level on, a node can list and restore a base backup that has no archive. */
+export const STANDALONE_BASE_BACKUPS_LEVEL = 25;
 /** From this level on, every manager withholds a backup target's raw errors in the timeline from roles below `admin`. */
 export const RAW_ERRORS_LEVEL = 25;
 /** From this level on, a revision has a consent for each service, instead of one flag for all. */

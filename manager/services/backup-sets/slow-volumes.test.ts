@@ -6,6 +6,7 @@ import { swarmError, type SwarmError } from '../../../lib/errors.js';
 import { assertEvery } from '../../../lib/testing/every.js';
 import { findLatestBackupAge } from '../../../model/volume/backup-age.js';
 import { VolumeCallError } from '../../../model/volume/calls/volume-error.js';
+import { makeNode } from '../../../proto/objects.js';
 import { PrivateCopyCleaner } from '../../data/backups/private-copy-cleaner.js';
 import { DefaultWorld } from './testing/default-world.js';
 import { prepareVirtualTime } from './testing/set-world.js';
@@ -75,7 +76,23 @@ test('a large one gets base backups without a private copy, before the uploads a
   assertEvery(world.nodes.requests('backup-restore'), ({ loader, replay }) => !loader && !replay);
 });
 
-test('so does one whose freezes fail for another reason, and its private copy goes', async () => {
+test('a large one stays with the freeze until every node can restore a base backup', async () => {
+  const world = await openWithDatabase(1e9);
+  const { cluster } = world;
+  const setLevel = (feature_level: number): Promise<void> => {
+    const node = cluster.view.nodes.get('h3')!;
+    const object = makeNode({ ...node, description: { ...node.description, feature_level } });
+    return cluster.change({ action: 'update', kind: 'node', object });
+  };
+  await setLevel(24);
+  await world.turns('first');
+  assert.deepEqual(listLastCopies(world, 'shop_b'), ['first']);
+  await setLevel(25);
+  await world.turns('second');
+  assert.deepEqual(listLastCopies(world, 'shop_b'), ['base']);
+});
+
+test('one whose freezes fail for another reason gets base backups too, and its private copy goes', async () => {
   const world = await openWithDatabase(1e8);
   new PrivateCopyCleaner({ ...world.cluster.options, callNode: world.nodes.call }).start();
   await world.turns('first');

@@ -7,11 +7,13 @@ import { SwarmError, swarmError } from '../../../../lib/errors.js';
 import { limits } from '../../../../lib/limits.js';
 import { POSTGRES } from '../../../../lib/programs.js';
 import { recognizeContainerServer } from '../../../../model/directories/servers.js';
+import { STANDALONE_BASE_BACKUPS_LEVEL } from '../../../../model/features/levels.js';
 import { cleanPath } from '../../../../model/host-paths/entries.js';
 import { isBuiltIn } from '../../../../model/volume/built-in.js';
 import { formatRecordName, listRecordMounts } from '../../../../model/volume/host-folder.js';
 import type { Mount, Task, Volume } from '../../../../proto/types.js';
 import { explainVolumeCopyDenial } from '../../../rules/objects/containers.js';
+import { getNodeLevel } from '../../../rules/objects/levels.js';
 import type { StoreView } from '../../../store/types.js';
 import { findServingTask, getTaskContainerId, type BackupPlan } from '../backup-plan.js';
 import { toFreezeVolume, type RoundContext } from '../freeze-round.js';
@@ -58,16 +60,24 @@ function findDatabase(view: StoreView, volume: Volume): { task: Task; mount: Mou
     .flatMap((task) => listRecordMounts(task, volume).flatMap((mount) => (isWhole(mount) ? { task, mount } : [])))[0];
 }
 
+/** Any node may be chosen to list the backups, or to restore one. A node that is down may never return. */
+const canAllNodesRestore = ({ nodes }: StoreView): boolean =>
+  Iterator.from(nodes.values()).every(
+    (node) => node.status.state === 'down' || getNodeLevel(node) >= STANDALONE_BASE_BACKUPS_LEVEL,
+  );
+
 /** A quiet hour does not bring a database back to the freeze, since its private copy would have to be made anew. */
-async function needsBaseBackup({ callNode, signal }: RoundContext, volume: Volume): Promise<boolean> {
+async function needsBaseBackup({ view, callNode, signal }: RoundContext, volume: Volume): Promise<boolean> {
   const { has_base_backups, skip } = volume.backup_status;
-  if (has_base_backups || (skip && skip.cause !== 'no_image')) return true;
+  if (has_base_backups) return true;
+  if (!canAllNodesRestore(view)) return false;
+  if (skip && skip.cause !== 'no_image') return true;
   const request = { volume: toFreezeVolume(volume), period: limits.default_backup_minutes * MINUTE };
   try {
     const { bytes } = await callNode(volume.node_id, 'freeze-measure', request, { signal });
     return bytes > limits.freeze_database_bytes_max;
   } catch (error) {
-    // A node of 0.25.0 lacks the call. The round meets any other failure again, and can tell whose fault it is.
+    // The round meets the failure again, and can tell whose fault it is.
     if (signal.aborted || !(error instanceof SwarmError)) throw error;
     return false;
   }
