@@ -40,11 +40,14 @@ export function listRisks(
 
 /** The workers' backups cannot be opened without the managers' state. A swarm without services has little to lose. */
 function describeUnprotectedManager(view: HealthView): string[] {
-  const hasWorker = Iterator.from(view.nodes.values()).some(({ manager_status }) => !manager_status);
+  const hasWorker = Iterator.from(view.nodes.values()).some((node) => !node.manager_status && node.description);
   if (!hasWorker || !findOnlyManager(view) || Iterator.from(view.services.values()).next().done) return [];
   if (!hasRecoveryKey(view.cluster()))
     return ['no worker can take the place of the only manager. Get a key for that with "swarm manager recovery-key"'];
-  return listWorkersWithCopy(view).flatMap((node) => {
+  const workers = listWorkersWithCopy(view);
+  if (workers.length === 0)
+    return ['no worker keeps a backup of the only manager, since their version is too old. Upgrade them'];
+  return workers.flatMap((node) => {
     const failure = view.cluster()?.worker_copy_failures[node.id];
     return failure ? `${getNodeName(node)} lacks a current backup of the only manager: ${failure}` : [];
   });

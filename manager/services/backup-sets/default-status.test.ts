@@ -67,6 +67,23 @@ test('status: a backup promises nothing for the loss of the only manager, which 
   assert.ok(isPromised());
 });
 
+test('status: a recovery key is not enough while no worker can keep the backup of the manager', async () => {
+  const world = await DefaultWorld.open();
+  const { cluster } = world;
+  const setNode = (id: string, feature_level: number): Promise<void> => {
+    const node = cluster.view.nodes.get(id)!;
+    const manager_status = id === 'h1' ? { addr: 'h1:2377' } : null;
+    const object = makeNode({ ...node, manager_status, description: { ...node.description, feature_level } });
+    return cluster.change({ action: 'update', kind: 'node', object });
+  };
+  const object = { ...cluster.view.cluster()!, recovery_key: Buffer.alloc(32, 1) };
+  await cluster.change({ action: 'update', kind: 'cluster', object });
+  for (const [id, level] of Object.entries({ h1: 25, h2: 24, h3: 24 })) await setNode(id, level);
+  assert.match(readStatus(world).risks, /^no worker keeps a backup of the only manager.* Upgrade/);
+  await setNode('h2', 25);
+  assert.equal(readStatus(world).risks, '');
+});
+
 test('status: an anonymous volume is named by its path and its task', async () => {
   const world = await DefaultWorld.open();
   const anonymous = { service: 'shop_a', slot: 1, target: '/data' };
