@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import test, { before } from 'node:test';
 import { DAY, HOUR, MINUTE, SECOND } from '../../../lib/clock.js';
+import { STACK_LABEL } from '../../../model/labels.js';
 import { listFallbacks } from '../../../model/volume/fallbacks.js';
 import { makeNode } from '../../../proto/objects.js';
 import { NEVER } from '../../data/backups/testing/backup-world.js';
@@ -223,6 +224,16 @@ test('a tight budget thins the sets evenly, and keeps the data of an hour ago', 
     facts,
   );
   assert.equal(world.copies(SETS).h2?.length, ages.length, 'no set lacks its volume');
+});
+
+test("a tight budget thins another stack's sets before it takes the last one of a removed stack", async () => {
+  const world = await DefaultWorld.withSet();
+  await world.turns('last'.padEnd(100));
+  await world.cluster.remove('shop_a');
+  for (const id of ['h1', 'h2', 'h3']) world.nodes.limits.set(id, id === 'h2' ? 750 : 0);
+  await world.deploy({ b: 'h1' }, { labels: { [STACK_LABEL]: 'blog' } });
+  await world.turns(...Array.from({ length: 10 }, (_, turn) => String(turn).padEnd(100)));
+  assert.deepEqual([world.copies().h2?.at(-1)?.trim(), world.copies('shop_b').h2?.at(-1)?.trim()], ['last', '9']);
 });
 
 /** h2 has three backups, and all nodes but those in `roomy` are over their budget from now on. */

@@ -30,19 +30,22 @@ export async function giveWay(
   const { view } = caller.store;
   const helps = ({ id }: HeldRepository): boolean => repositories.some((each) => each.id === id && !each.isNegligible);
   const { dispensable, needed } = orderForGivingWay(view, nodeId);
-  const first = dispensable.find(helps);
-  if (first) return discard(caller, first);
+  const now = caller.clock.now();
+  const retired = dispensable.filter(helps);
+  // The others may have a pinned set, such as the last one of a removed stack.
+  const unpinned = retired.find(({ stack }) => listPins(view.stackBackups.get(stack), now).length === 0);
+  if (unpinned) return discard(caller, unpinned);
 
   // A prune could destroy what a damaged repository still has.
   const thinnable = needed.filter((record) => helps(record) && !record.is_damaged);
   const stacks = [];
   for (const [stack, records] of Map.groupBy(thinnable, (record) => record.stack))
     stacks.push({ stack, records, points: await listRestorePoints(caller, stack, records) });
-  const now = caller.clock.now();
   let hasFreed = false;
   for (const { stack, points } of stacks)
     hasFreed = (await forgetPoints(caller, stack, chooseThinned(points, { now, mayTakeAll: false }))) || hasFreed;
   if (hasFreed) return true;
+  if (retired[0]) return discard(caller, retired[0]);
 
   // A stack gives up its most valuable history for the disk or for its own next backup, but not for another stack's.
   const isSkipped = ({ volume_id }: HeldRepository): boolean =>
