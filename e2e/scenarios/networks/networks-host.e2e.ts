@@ -45,16 +45,14 @@ const attached = () => stage.node('h1').ask<{ name: string }[]>({ do: 'attached'
 
 test('networks: a host answers managers itself even if a service has the port, and keeps its connections', async () => {
   const { cluster } = stage;
-  await program(LISTEN_PORT);
-  await program(7000);
+  // These two are free when they are published, so no later program takes them from their services.
+  cluster.port('web', 'tcp', LISTEN_PORT, 80);
+  cluster.port('idle', 'tcp', 7001, 80);
+  await stage.node('h1').update({ update_ports: cluster.changes.update_ports });
+  for (const port of [LISTEN_PORT, 7000, 7001]) await program(port);
   const before = await stage.hold(hostOf('h2'), 'tcp', stage.address('h1'), 7000);
   assert.match(await before.next(), /^program-7000 /);
-  for (const [service, port] of [
-    ['web', LISTEN_PORT],
-    ['idle', 7000],
-  ] as const) {
-    cluster.port(service, 'tcp', port, 80);
-  }
+  cluster.port('idle', 'tcp', 7000, 80);
   cluster.port('web', 'udp', 4789, 80);
   await stage.tellAll();
   for (const address of [stage.address('h1'), '127.0.0.1']) {
@@ -62,7 +60,8 @@ test('networks: a host answers managers itself even if a service has the port, a
     assert.match(line, new RegExp(`^program-${LISTEN_PORT} `), address);
   }
   assert.match((await stage.ask(hostOf('h2'), 'tcp', stage.address('h1'), LISTEN_PORT)).join(), /^program-2377 /);
-  assert.deepEqual(await stage.ask(hostOf('h2'), 'tcp', stage.address('h1'), 7000), REFUSED, 'one that begins now');
+  assert.deepEqual(await stage.ask(hostOf('h2'), 'tcp', stage.address('h1'), 7001), REFUSED, 'the service was first');
+  assert.match((await stage.ask(hostOf('h2'), 'tcp', stage.address('h1'), 7000)).join(), /^program-7000 /);
   before.say('still here');
   assert.equal(await before.next(), 'still here');
   // Service ports also do not affect the port for packets between nodes.
