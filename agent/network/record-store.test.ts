@@ -92,3 +92,17 @@ test('record store: removes the records through its database, which may be elsew
   await store.remove();
   assert.deepEqual(await readdir(folder), []);
 });
+
+test('record store: reports no error when a node that leaves gives up its ports', async (t) => {
+  const stateDir = await mkdtemp(join(tmpdir(), 'record-store-'));
+  t.after(() => rm(stateDir, { recursive: true }));
+  const errors: unknown[] = [];
+  const log = { ...silentLog, error: (about: unknown) => void errors.push(about) };
+  const store = new NetworkRecordStore({ stateDir, nodeId: 'n1', records: new NetworkRecordIndex(), log });
+  await store.open();
+  store.settledPorts = new Set(['tcp/80']);
+  await store.close();
+  store.settledPorts = new Set();
+  await store.close();
+  assert.deepEqual(errors, []);
+});

@@ -46,6 +46,7 @@ export class NetworkRecordStore {
   #writer: BatchWriter;
   readonly #dirty = new Set<NetworkRecordId>();
   #writing: Promise<void> | undefined;
+  #isClosed = false;
   #settledPorts: ReadonlySet<string> = new Set();
   /**
    * The stage (WireGuard or plain VXLAN) of the connection to each peer, as `open` has read it, by the peer's node id.
@@ -94,7 +95,8 @@ export class NetworkRecordStore {
   set settledPorts(keys: ReadonlySet<string>) {
     const changed = keys.symmetricDifference(this.#settledPorts);
     this.#settledPorts = keys;
-    if (changed.size > 0) this.write(Array.from(changed, (key) => `port/${key}` as const));
+    // A node that leaves gives up its ports after `close`.
+    if (changed.size > 0 && !this.#isClosed) this.write(Array.from(changed, (key) => `port/${key}` as const));
   }
   /** Writes these records soon, in the background. */
   write(recordIds: Iterable<NetworkRecordId>): void {
@@ -105,6 +107,7 @@ export class NetworkRecordStore {
   async close(): Promise<void> {
     await this.#writing;
     await this.#writeAll();
+    this.#isClosed = true;
     await this.#writer.close();
   }
   /** Deletes the records. Call it after `close`. */
