@@ -49,7 +49,7 @@ test('check of networks: the real rules and devices are tried, and the host gets
 test('check of networks: a kernel without ct timeout passes, and the user learns what is lost', { skip }, async (t) => {
   const found = await check(t, { nft: replayNftWithout('ct timeout', real('nft')) });
   assert.match(found('nftables'), /^good/);
-  assert.match(found('nftables: timeouts'), /^good: .*connections may hang.* => .*CONFIG_NF_CONNTRACK_TIMEOUT$/);
+  assert.match(found('nftables: timeouts'), /^limited: .*connections may hang.* => .*CONFIG_NF_CONNTRACK_TIMEOUT$/);
 });
 
 test('check of networks: missing modules are found, and no advice repeats the failed command', { skip }, async (t) => {
@@ -70,7 +70,7 @@ test('check of networks: missing modules are found, and no advice repeats the fa
 
 test("check of networks: a missing tc is named with the distribution's package", { skip }, async (t) => {
   const found = await check(t, { tc: '#!/bin/sh\nexit 127' });
-  assert.match(found('tc'), /^good: .*large requests may hang.* => dnf install iproute-tc$/);
+  assert.match(found('tc'), /^limited: .*large requests may hang.* => dnf install iproute-tc$/);
 });
 
 test('check of networks: without root, it says what it could not try', async (t) => {

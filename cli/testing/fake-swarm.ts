@@ -82,6 +82,7 @@ const UNKEPT_RECORDS: Handlers = {
   ListServiceRevisions: () => ({}),
   ListStackRevisions: () => ({}),
   ListStackVariables: () => ({}),
+  ListStackBackups: () => ({}),
   ListStackFollows: () => ({}),
   GetStackDefinition: () => ({}),
   GetRevisionNeeds: () => ({}),

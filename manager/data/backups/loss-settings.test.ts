@@ -125,6 +125,6 @@ test('status: says what the loss of its host would cost each volume, the worst f
     'nothing (synchronous standby): paired',
   ]);
   const { risks } = fetchHealth(world);
-  assert.match(risks.join('\n'), /^1 volume has no backup[^\n]*$/);
+  assert.match(risks.join('\n'), /^1 volume has no backup[^\n]*\nno worker can take the place[^\n]*$/);
   assert.doesNotMatch(risks.join(), /bare/, 'it is listed once');
 });
