@@ -36,7 +36,7 @@ import { pickSuccessor } from './cluster/members/plan.js';
 import { waitUntilExpelled } from './cluster/members/expulsion.js';
 import { MIGRATIONS } from './cluster/migrations/list.js';
 import { checkMigrationsKnown } from './cluster/migrations/run.js';
-import { createManagerBackup } from './cluster/recovery/backup.js';
+import { createManagerBackup, createWorkerCopy } from './cluster/recovery/backup.js';
 import { SuccessionGuard } from './cluster/recovery/succession-guard.js';
 import { computeReconnectWindow } from './cluster/sessions/timing.js';
 import { createClusterApi } from './control/api.js';
@@ -166,7 +166,7 @@ export class Manager {
       ...{ store, dialer, clock, onFatal },
       setLeading: (isLeading) => this.#leadership.set(isLeading),
       onReplaced: async (addr) =>
-        options.onRemoved({ addr, backup: await createManagerBackup(store, identity.current.nodeId, clock) }),
+        options.onRemoved({ addr, backup: await createWorkerCopy(store, identity.current.nodeId, clock) }),
     });
     this.#autolock = new AutolockReconciler({ store, keys, reseal: () => storage.reseal(), log, onFatal });
     this.#noLeaderAlert = new NoLeaderAlerter({

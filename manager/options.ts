@@ -74,6 +74,6 @@ export interface ManagerRaftStatus {
 export interface Succession {
   /** host:port of the new manager. */
   addr: string;
-  /** A backup of the replaced manager, whose last changes the new one may lack. */
+  /** A backup of the replaced manager, whose last changes the new one may lack. Sealed with the recovery key. */
   backup: BufferList;
 }

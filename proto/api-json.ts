@@ -79,6 +79,7 @@ const OMITTED_AT_ZERO = new Set([
   'recovery_key',
   'worker_copy_failures',
   'lost_manager_id',
+  'succeeded_at',
   'holder_ids',
   'unsaved_at',
   'has_base_backups',

@@ -20,6 +20,7 @@ const MAGIC = 'swarm-ts backup';
 const NEWLINE = 10;
 /** Limit for each of the two lines. A file with longer ones is not a backup. */
 const LINE_BYTES_MAX = 4096;
+export const HEAD_BYTES_MAX = 2 * LINE_BYTES_MAX;
 
 /** The JSON description of a backup, which can be read without decrypting its objects. */
 export interface BackupHeader {
@@ -96,6 +97,12 @@ export function decodeBackup(file: Uint8Array, path: string): ClusterBackupFile 
   if (actual !== expected) throw swarmError('BACKUP_DAMAGED', { path, found: actual, expected });
   const [header, payload] = splitLine(body);
   return { header: parseBackupHeader(header, path), digest: actual, payload };
+}
+
+/** Returns the header from the first `HEAD_BYTES_MAX` of a file, without checking the rest. Throws BACKUP_FOREIGN. */
+export function peekBackupHeader(head: Buffer, path: string): BackupHeader {
+  const [, body] = splitLine(head);
+  return parseBackupHeader(splitLine(body)[0], path);
 }
 
 /** Returns undefined for "". Throws UNLOCK_KEY_FORMAT, RECOVERY_KEY_FORMAT. */

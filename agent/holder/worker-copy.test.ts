@@ -4,13 +4,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import test from 'node:test';
+import { silentLog } from '../../lib/log.js';
 import type { NodeCallContext } from '../server/calls.js';
 import { listRepositoryIds } from './repositories.js';
 import { createWorkerCopyHandlers, getWorkerCopyFolder } from './worker-copy.js';
 
 test('worker copy: a file is replaced whole or not at all, and pruning spares the copies of other swarms', async () => {
   await using root = await mkdtempDisposable(join(tmpdir(), 'worker-copy-'));
-  const calls = createWorkerCopyHandlers(() => Promise.resolve(root.path));
+  const calls = createWorkerCopyHandlers(() => Promise.resolve(root.path), silentLog);
   const withUpload = (text: string) => ({ upload: Readable.from([Buffer.from(text)]) }) as NodeCallContext;
   const store = (clusterId: string, name: string, text: string, bytes = text.length) =>
     calls['worker-copy-store']({ clusterId, name, bytes }, withUpload(text));

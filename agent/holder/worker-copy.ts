@@ -1,12 +1,14 @@
 /** The folder in which a worker keeps the sealed backup of its swarm's only manager. It stays when the node leaves. */
 import { existsSync } from 'node:fs';
-import { mkdir, open, readdir, rename, rm, writeFile } from 'node:fs/promises';
+import { link, mkdir, open, readdir, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { readDiskSpace } from '../../lib/disk.js';
-import { swarmError } from '../../lib/errors.js';
+import { hasCode, swarmError } from '../../lib/errors.js';
 import { toFileError } from '../../lib/files.js';
+import type { Log } from '../../lib/log.js';
 import { Mutex } from '../../lib/mutex.js';
-import type { WorkerCopyCalls } from '../../model/node/worker-copies.js';
+import { STATE_FILE, type WorkerCopyCalls } from '../../model/node/worker-copies.js';
+import { HEAD_BYTES_MAX, peekBackupHeader, type BackupHeader } from '../../proto/backup-file.js';
 import type { NodeCallHandlers } from '../server/calls.js';
 import { assertRepositoryId } from './repositories.js';
 
@@ -20,7 +22,7 @@ export function getWorkerCopyFolder(holderFolder: string, clusterId: string): st
   return join(holderFolder, FOLDER_PREFIX + clusterId);
 }
 
-/** Returns the copies of all swarms in which this host has been a worker. */
+/** Returns the copies of all swarms in which this host has been a worker, also those that are set aside. */
 export const listWorkerCopyFolders = async (holderFolder: string): Promise<string[]> =>
   (existsSync(holderFolder) ? await readdir(holderFolder) : [])
     .filter((name) => name.startsWith(FOLDER_PREFIX))
@@ -28,6 +30,7 @@ export const listWorkerCopyFolders = async (holderFolder: string): Promise<strin
 
 export function createWorkerCopyHandlers(
   findHolderFolder: () => Promise<string>,
+  log: Log,
 ): NodeCallHandlers<keyof WorkerCopyCalls> {
   // A call that the manager has given up may still be writing.
   const changes = new Mutex();
@@ -44,7 +47,9 @@ export function createWorkerCopyHandlers(
     'worker-copy-store': ({ clusterId, name, bytes }, { upload }) =>
       change(clusterId, async (folder) => {
         assertRepositoryId(name);
-        await replaceFile(join(folder, name), upload, bytes);
+        await replaceFile(join(folder, name), upload, bytes, async (draft) => {
+          if (name === STATE_FILE) await setAsideIfRecovered(folder, draft, log);
+        });
         return {};
       }),
     'worker-copy-prune': ({ clusterId, names }) =>
@@ -55,8 +60,43 @@ export function createWorkerCopyHandlers(
   };
 }
 
+/**
+ * Keeps the present copy, if `nextState` is from another recovery: the managers may have continued from an older backup,
+ * and this one may be all that has the changes since. Hard links need no space, and leave the present copy in place.
+ */
+async function setAsideIfRecovered(folder: string, nextState: string, log: Log): Promise<void> {
+  const [present, next] = await Promise.all([readHeader(join(folder, STATE_FILE)), readHeader(nextState)]);
+  if (!present || present.workerCopy?.recoveredAt === next?.workerCopy?.recoveredAt) return;
+  const aside = `${folder}-${present.created.replaceAll(/\W/g, '-')}`;
+  await mkdir(aside, { recursive: true, mode: 0o700 });
+  for (const name of await readdir(folder)) {
+    const [from, to] = [join(folder, name), join(aside, name)];
+    if (from !== nextState && !existsSync(to)) await link(from, to);
+  }
+  for (const changed of [aside, dirname(aside)]) await syncFolder(changed);
+  log.warn({ backup: join(aside, STATE_FILE) }, 'the managers were recovered: this worker keeps their earlier backup');
+}
+
+/** Returns undefined if the file is missing, or is no backup. */
+async function readHeader(path: string): Promise<BackupHeader | undefined> {
+  if (!existsSync(path)) return undefined;
+  await using file = await open(path);
+  const { buffer, bytesRead } = await file.read(Buffer.alloc(HEAD_BYTES_MAX));
+  try {
+    return peekBackupHeader(buffer.subarray(0, bytesRead), path);
+  } catch (error) {
+    if (hasCode(error, 'BACKUP_FOREIGN')) return undefined;
+    throw error;
+  }
+}
+
 /** After a failure or a power cut, the file has its old content or all of the new one. */
-async function replaceFile(path: string, content: AsyncIterable<Buffer>, bytes: number): Promise<void> {
+async function replaceFile(
+  path: string,
+  content: AsyncIterable<Buffer>,
+  bytes: number,
+  beforeRename: (draft: string) => Promise<void>,
+): Promise<void> {
   if (bytes > FREE_SHARE_MAX * readDiskSpace(dirname(path)).free)
     throw swarmError('FILE_UNWRITABLE', { path, detail: 'its disk is nearly full' });
   const draft = `${path}.new`;
@@ -66,10 +106,15 @@ async function replaceFile(path: string, content: AsyncIterable<Buffer>, bytes: 
     if ((await file.stat()).size !== bytes)
       throw swarmError('FILE_UNWRITABLE', { path, detail: 'the upload has ended early' });
     await file.sync();
+    await beforeRename(draft);
     await rename(draft, path);
   } finally {
     await rm(draft, { force: true });
   }
-  await using folder = await open(dirname(path));
+  await syncFolder(dirname(path));
+}
+
+async function syncFolder(path: string): Promise<void> {
+  await using folder = await open(path);
   await folder.sync();
 }

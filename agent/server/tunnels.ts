@@ -193,7 +193,7 @@ export class NodeTunnels {
       ...this.#backups.calls,
       ...this.freezes.calls,
       ...holder.calls,
-      ...createWorkerCopyHandlers(findFolder),
+      ...createWorkerCopyHandlers(findFolder, log),
       ...createPromotionHandlers(volumeGuard, clock, this.#backups.calls),
       ...options.calls,
     };

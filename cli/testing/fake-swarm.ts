@@ -151,6 +151,7 @@ export class FakeSwarm {
   formerManagers: string[] = [];
   /** The addresses where the nodes of a backup look for managers. */
   knownAddrs = ['10.0.0.1:2377'];
+  isSameNode = false;
   /** The file that `Backup` sends, or undefined if this host is not a manager. */
   backup: Buffer | undefined;
   /** Called with each watch once it has received the current state. */
@@ -465,6 +466,7 @@ export class FakeSwarm {
           return Promise.resolve({
             node_id: 'n9',
             advertise_addr: '10.0.0.9:2377',
+            same_node: this.isSameNode,
             ...former,
             warnings: this.dataWarnings,
           });

@@ -93,7 +93,7 @@ export const nodeErrors = {
     'FAILED_PRECONDITION',
   ),
   RECOVERY_ON_WORKER: defineError(
-    'This node is a worker and has no state of the swarm. Run "swarm init --force-new-cluster" on a remaining manager. If the only manager is lost, run "swarm manager restore" here.',
+    'This node is a worker and has no state of the swarm. Run "swarm init --force-new-cluster" on a remaining manager. If the only manager is lost, run "swarm manager restore" here, with a FILE if this worker keeps no backup.',
     'FAILED_PRECONDITION',
   ),
   MANAGER_ANSWERS: defineError(

@@ -134,7 +134,10 @@ export class AgentHost implements LifecyclePart, AgentOwner {
   get lossAdvice(): string {
     const { role, managers } = this.#options.file.state;
     if (role !== 'worker' || managers.length !== 1 || !this.agent.isCutOff) return '';
-    return `If the only manager, ${managers[0]}, is lost for good, run "swarm manager restore" here`;
+    const step = this.#options.successorSearch.hasCopy
+      ? '"swarm manager restore" here'
+      : '"swarm manager restore FILE" here, with a file of "swarm manager backup"';
+    return `If the only manager, ${managers[0]}, is lost for good, run ${step}`;
   }
 
   /**

@@ -30,6 +30,10 @@ export class SuccessorSearch implements LifecyclePart {
     this.#options = options;
     this.#worker = new BackgroundWorker({ clock: options.clock, run: (signal) => this.#run(signal) });
   }
+  /** Whether this node has a copy to restore. Known only while it is a worker without a session. */
+  get hasCopy(): boolean {
+    return this.#copy !== undefined;
+  }
   start(): void {
     this.#worker.start(SEARCH_INTERVAL);
   }

@@ -148,7 +148,7 @@ export async function restoreOnWorker(
   const { stateDir, log } = dependencies;
   await dropKeys(stateDir, log);
   await removeRaftLog(stateDir);
-  const survivor = { nodeId, addr: state.advertiseAddr };
+  const survivor = { nodeId, addr: state.advertiseAddr, isWorker: true };
   const { identity, keys, response } = await createManagerFiles(dependencies, backup, survivor);
   await saveNodeState(stateDir, state);
   await saveIdentity(stateDir, identity, keys.cipher);
@@ -159,7 +159,7 @@ export async function restoreOnWorker(
 async function createManagerFiles(
   { stateDir, clock, random }: RecoveryDependencies,
   { header, store, cluster, unlockKey }: OpenedBackup,
-  node: Pick<SurvivingManager, 'nodeId' | 'addr' | 'availability'>,
+  node: Pick<SurvivingManager, 'nodeId' | 'addr' | 'availability' | 'isWorker'>,
 ): Promise<{ identity: Identity; keys: KeyFile; response: RestoreResponseInput }> {
   const { nodeId, addr } = node;
   const lostManagerId = header.workerCopy && header.node !== nodeId ? header.node : '';

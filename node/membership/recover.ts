@@ -25,7 +25,7 @@ import type { SwarmMember } from '../member.js';
 import type { MemberDependencies } from '../member/dependencies.js';
 import { toLogDamagedError, toRestoreError } from '../state/damage.js';
 import { hasLostNodeFile, getFilesetsFolder, getRaftFolder, saveNodeState, setStateAside } from '../state/directory.js';
-import { findWorkerCopyFolder, listWorkerCopyFiles, readWorkerCopy } from '../state/worker-copy.js';
+import { findWorkerCopyFolders, listWorkerCopyFiles, readWorkerCopy } from '../state/worker-copy.js';
 import { listFormerSwarmWarnings } from './former-swarm.js';
 import { INIT_WAIT_MS } from './init.js';
 import type { HostMembership } from './membership.js';
@@ -144,8 +144,9 @@ async function restoreCopiedFilesets(
   { store, cluster }: OpenedBackup,
 ): Promise<void> {
   const filesets = new FilesetStore(getFilesetsFolder(dependencies.stateDir), dependencies.clock);
-  const folder = await findWorkerCopyFolder(dependencies, cluster.id);
-  await restoreFilesets(store.view, cluster.recovery_key, folder, filesets);
+  // The backup may be one that was set aside, with its filesets.
+  for (const folder of await findWorkerCopyFolders(dependencies))
+    await restoreFilesets(store.view, cluster.recovery_key, folder, filesets);
 }
 
 /** Returns the backup for `swarm manager restore` without a file. Throws WORKER_COPY_MISSING. */

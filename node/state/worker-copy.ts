@@ -13,16 +13,16 @@ type CopyHost = Pick<MemberDependencies, 'engine' | 'stateDir'>;
 const findFolder = async ({ engine, stateDir }: CopyHost): Promise<string> =>
   findHolderFolder((await engine.info()).rootDir, stateDir);
 
-export const findWorkerCopyFolder = async (host: CopyHost, clusterId: string): Promise<string> =>
-  getWorkerCopyFolder(await findFolder(host), clusterId);
+export const findWorkerCopyFolders = async (host: CopyHost): Promise<string[]> =>
+  listWorkerCopyFolders(await findFolder(host));
 
 /** Returns the backup files of all swarms in which this host has been a worker. */
 export const listWorkerCopyFiles = async (host: CopyHost): Promise<string[]> =>
-  (await listWorkerCopyFolders(await findFolder(host))).map((folder) => join(folder, STATE_FILE)).filter(existsSync);
+  (await findWorkerCopyFolders(host)).map((folder) => join(folder, STATE_FILE)).filter(existsSync);
 
 /** Returns the backup file, if there is one. Throws FILE_UNREADABLE, and the errors of the engine. */
 export async function readWorkerCopy(host: CopyHost, clusterId: string): Promise<Buffer | undefined> {
-  const path = join(await findWorkerCopyFolder(host, clusterId), STATE_FILE);
+  const path = join(getWorkerCopyFolder(await findFolder(host), clusterId), STATE_FILE);
   if (!existsSync(path)) return undefined;
   return readFile(path).catch((error: unknown) => {
     throw toFileError('FILE_UNREADABLE', path, error);

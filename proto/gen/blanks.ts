@@ -46,7 +46,7 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "LogRetention": () => ({ max_age: 0, max_bytes: 0, off: false }),
   "RaftConfig": () => ({ snapshot_interval: 0, keep_old_snapshots: 0, log_entries_for_slow_followers: 0, heartbeat_tick: 0, election_tick: 0 }),
   "EncryptionConfig": () => ({ auto_lock_managers: false }),
-  "Cluster": () => ({ default_addr_pool: [], unsurveyed_nodes: [], log_purges: [], maintenance: [], lost_images: [], system_images: [], shares: [], private_copy_nodes: [], unsearched_nodes: [], worker_copy_failures: {}, id: "", version: null, created_at: "", updated_at: "", spec: null, root_ca: null, unlock_key: Buffer.alloc(0), subnet_size: 0, data_path_port: 0, ingress_made: false, api_ca: null, feature_level: 0, recovered_at: "", migrations: 0, last_outage: null, tests_paths: false, backup_key: Buffer.alloc(0), recovery_key: Buffer.alloc(0), lost_manager_id: "" }),
+  "Cluster": () => ({ default_addr_pool: [], unsurveyed_nodes: [], log_purges: [], maintenance: [], lost_images: [], system_images: [], shares: [], private_copy_nodes: [], unsearched_nodes: [], worker_copy_failures: {}, id: "", version: null, created_at: "", updated_at: "", spec: null, root_ca: null, unlock_key: Buffer.alloc(0), subnet_size: 0, data_path_port: 0, ingress_made: false, api_ca: null, feature_level: 0, recovered_at: "", migrations: 0, last_outage: null, tests_paths: false, backup_key: Buffer.alloc(0), recovery_key: Buffer.alloc(0), lost_manager_id: "", succeeded_at: "" }),
   "StackShares": () => ({ items: [], stack: "" }),
   "LogPurge": () => ({ service_name: "", until: "" }),
   "Downtime": () => ({ from: "", to: "", is_told: false }),

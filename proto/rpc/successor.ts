@@ -1,4 +1,4 @@
-/** Finds a "successor": a worker that has restored the swarm from its copy, and is the only manager now. */
+/** Finds a "successor": a worker that has restored the swarm, and is the only manager now. */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { SwarmError } from '../../lib/errors.js';
 import { NodeCa } from '../load.js';

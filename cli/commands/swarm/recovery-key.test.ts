@@ -17,6 +17,11 @@ beforeEach(async () => {
 afterEach(() => fake.stop());
 
 const KEY = new Uint8Array(32).fill(3);
+const COPY_FACTS = {
+  ...{ cluster: 'c1', version: '0.1.0', created: '2026-01-01T00:00:00.000Z', index: 42, node: 'n1' },
+  contents: { nodes: 2, services: 1, tasks: 1, secrets: 0, configs: 0 },
+  workerCopy: { managerAddr: '10.0.0.1:2377', workerAddrs: [], recoveredAt: '' },
+};
 const getSavedPath = (): string => join(fake.dir, '.config/swarm/recovery-keys/c1');
 
 test("init on the manager's host prints the key beside its output, and does not save it there", async () => {
@@ -41,12 +46,7 @@ test('init on another host saves the key for its owner alone, and prints it if i
 });
 
 test('a worker copy opens with the saved key or an entered one, and the errors say where the key is', async () => {
-  const facts = {
-    ...{ cluster: 'c1', version: '0.1.0', created: '2026-01-01T00:00:00.000Z', index: 42, node: 'n1' },
-    contents: { nodes: 2, services: 1, tasks: 1, secrets: 0, configs: 0 },
-    workerCopy: { managerAddr: '10.0.0.1:2377', workerAddrs: [], recoveredAt: '' },
-  };
-  fake.backup = await backupFile(facts, Buffer.from('objects'), KEY);
+  fake.backup = await backupFile(COPY_FACTS, Buffer.from('objects'), KEY);
   const env = { HOME: fake.dir, SWARM_HOST: fake.host };
   const check = (entered: string) =>
     fake.swarm(['manager', 'restore', '--verify', '--check-key'], { env, readSecret: () => Promise.resolve(entered) });
@@ -58,4 +58,13 @@ test('a worker copy opens with the saved key or an entered one, and the errors s
   assert.match((await check(right)).out, /This recovery key opens it/);
   await new ContextStore(env).saveRecoveryKey('c1', right);
   assert.match((await check('')).out, /This recovery key opens it/);
+});
+
+test('the restore of a worker copy tells its time first, and which workers need a command', async () => {
+  fake.backup = await backupFile(COPY_FACTS, Buffer.from('objects'), KEY);
+  const restore = (entered: string) =>
+    fake.swarm(['manager', 'restore'], { readSecret: () => Promise.resolve(entered) });
+  assert.match((await restore('')).err, /^This worker's backup of the manager is from 2026-01-01T00:00:00\.000Z\./);
+  fake.isSameNode = true;
+  assert.match((await restore(formatRecoveryKey(KEY))).out, /On any other, run the command that "swarm join-token/);
 });

@@ -81,6 +81,7 @@ export const addCommand: AddCommand = (command, app) => {
       );
       return exitCodes.done;
     }
+    if (!path) io.err(`${capitalize(file)} is from ${backup.header.created}. It has no later change.\n`);
     const request = {
       file,
       unlock_key: backup.header.sealed ? await obtainBackupKey(app, backup, file) : '',
@@ -103,7 +104,10 @@ export const addCommand: AddCommand = (command, app) => {
 };
 
 const formatSuccession = ({ advertise_addr, former_managers }: RestoreResponse): string =>
-  `This node is the swarm's only manager now, at ${advertise_addr}. The other workers connect to it by themselves.\n` +
+  `This node is the swarm's only manager now, at ${advertise_addr}.\n` +
+  'Workers that keep a backup of the manager connect to it by themselves. On any other, run the command that ' +
+  '"swarm join-token worker" prints here.\n' +
+  'Each worker sets its earlier backup aside, since that may be newer than this one. Its log names the file.\n' +
   former_managers.map((name) => `If ${name} returns, it becomes a worker.\n`).join('');
 
 /**

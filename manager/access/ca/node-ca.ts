@@ -58,8 +58,8 @@ export function createNodeCaHandlers(dependencies: Dependencies, clocks?: NodeCl
   return {
     GetRootCaCertificate: unary(async () => {
       if (!store.view.cluster()) await barrier(); // this manager has just joined
-      const { root_ca, recovered_at, lost_manager_id } = requireCluster(store.view);
-      return { certificate: root_ca.certificate, succeeded_at: lost_manager_id && recovered_at };
+      const { root_ca, succeeded_at } = requireCluster(store.view);
+      return { certificate: root_ca.certificate, succeeded_at };
     }),
     CompareClocks: unary(({ time }, { caller }) => {
       const nodeId = caller.kind === 'node' ? caller.nodeId : findNotYetValidCertificate(caller, store.view)?.nodeId;

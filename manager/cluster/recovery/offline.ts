@@ -20,7 +20,13 @@ import { planNewEpoch } from '../../store/origin.js';
 import { encodeTransaction, fitTransaction } from '../../store/transaction.js';
 import type { StoreChange } from '../../store/types.js';
 import type { ManagerKeys } from '../members/keys.js';
-import { formatManagerName, listOtherManagers, planSoleManager, type SurvivingManager } from './sole-manager.js';
+import {
+  formatManagerName,
+  listOtherManagers,
+  planSoleManager,
+  withSuccession,
+  type SurvivingManager,
+} from './sole-manager.js';
 import { planVolumeRecheck, withUnsurveyedNodes } from './volumes.js';
 
 export interface OfflineRecoveryOptions {
@@ -116,7 +122,7 @@ function applyRecoveryTransaction(store: MemoryStore, survivor: SurvivingManager
     fitTransaction([
       ...planNewEpoch(view, clock.now()).map((change) => ({
         ...change,
-        object: withUnsurveyedNodes(change.object, view, survivor),
+        object: withUnsurveyedNodes(withSuccession(change.object, survivor), view, survivor),
       })),
       ...planSoleManager(view, survivor),
       ...planVolumeRecheck(view, clock.now()),

@@ -1,6 +1,7 @@
 /** Recovers a cluster that has lost its quorum, by making one node its only manager. */
+import { WORKER_COPIES_LEVEL } from '../../../model/features/levels.js';
 import { makeNode } from '../../../proto/objects.js';
-import type { Availability, Node } from '../../../proto/types.js';
+import type { Availability, Cluster, Node } from '../../../proto/types.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 
 /** The only manager with which a cluster continues after a recovery. */
@@ -14,6 +15,8 @@ export interface SurvivingManager {
   availability?: Availability;
   /** The only manager, if its worker copy is restored. That copy knows where the data was when that node was lost. */
   lostManagerId?: string;
+  /** Whether it is a worker of the swarm until now, and so makes no trial of a backup. */
+  isWorker?: boolean;
 }
 
 /** Whether the node is a manager, or is becoming or ceasing to be one. */
@@ -53,6 +56,12 @@ export function planSoleManager(view: StoreView, survivor: SurvivingManager): St
     { action: existing ? 'update' : 'create', kind: 'node', object: manager },
     ...workers.map((object): StoreChange => ({ action: 'update', kind: 'node', object })),
   ];
+}
+
+/** Records a recovery to which a returning manager must give way. Other recoveries keep that record. */
+export function withSuccession(cluster: Cluster, { lostManagerId, isWorker }: SurvivingManager): Cluster {
+  const isSuccession = (isWorker || lostManagerId) && cluster.feature_level >= WORKER_COPIES_LEVEL;
+  return isSuccession ? { ...cluster, succeeded_at: cluster.recovered_at } : cluster;
 }
 
 /** Returns a node's name for display: its host name, and the address that its manager had. */

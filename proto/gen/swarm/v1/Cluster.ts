@@ -40,6 +40,7 @@ export interface ClusterInput {
   'worker_copy_failures'?: ({[key: string]: string});
   'lost_manager_id'?: (string);
   'unsearched_nodes'?: (string)[];
+  'succeeded_at'?: (string);
 }
 
 export interface Cluster {
@@ -72,4 +73,5 @@ export interface Cluster {
   'worker_copy_failures': ({[key: string]: string});
   'lost_manager_id': (string);
   'unsearched_nodes': (string)[];
+  'succeeded_at': (string);
 }
