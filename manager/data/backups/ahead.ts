@@ -74,6 +74,7 @@ function listRelatedVolumes(view: StoreView, volume: Volume): Volume[] {
     (other) =>
       other.id !== volume.id &&
       other.has_data &&
+      other.in_use &&
       (companions.includes(other.id) || listStacks(other).some((stack) => stacks.includes(stack))),
   );
 }

@@ -3,9 +3,11 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { HOUR, MINUTE } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
+import { STACK_LABEL } from '../../../model/labels.js';
 import { listVolumeBackupProblems } from '../../../model/volume/backup-health.js';
 import { BUILT_IN_TARGET } from '../../../model/volume/built-in.js';
 import type { BackupPolicyInput } from '../../../proto/gen/swarm/v1/BackupPolicy.js';
+import { ANY_DATA_CONSENT, withDataBinding } from '../../rules/datasets/changes.js';
 import { BackupWorld } from './testing/backup-world.js';
 
 const FREQUENT = { method: 'freeze', schedule: '*/5 * * * *' } as const;
@@ -74,6 +76,27 @@ test('companions: a frequent freeze does not stop the task for a nightly volume,
   // The only stop is for its first backup.
   assert.deepEqual([world.holds, world.nodes.good('c/files').length], [1, 1]);
   assert.match(await world.restore({ replace: true }), /The data in files is not of that moment, and may be ahead/);
+});
+
+test('companions: a restore does not name a volume that its stack no longer mounts', async () => {
+  const world = await open(FREQUENT, FREQUENT);
+  await world.pass(6 * MINUTE);
+  const { view, clock } = world.cluster;
+  const old = view.services.get('db')!;
+  const service = structuredClone(old);
+  service.spec.labels[STACK_LABEL] = 'shop';
+  service.spec.volumes.pop();
+  service.spec.task_template.container_spec.mounts.pop();
+  const object = withDataBinding({ view, now: clock.now() }, old, service, ANY_DATA_CONSENT);
+  const [task] = view.tasks.byService('db');
+  await world.cluster.write(
+    { action: 'update', kind: 'service', object },
+    { action: 'update', kind: 'task', object: { ...task!, spec: service.spec.task_template } },
+  );
+  await world.pass(MINUTE);
+  const result = await world.restore({ replace: true });
+  assert.match(result, /^succeeded/);
+  assert.doesNotMatch(result, /ahead/);
 });
 
 test('companions: unchanged volumes are not stored again, but both are if one has changed', async () => {
