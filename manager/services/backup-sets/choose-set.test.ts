@@ -29,6 +29,12 @@ test('a new cluster takes the last set of the only other one, or the one that is
   assert.throws(() => chosen(sets, { set: 'set' }), { code: 'AMBIGUOUS' });
 });
 
+test('the choice of an unreachable set comes with a warning', () => {
+  const sets = [{ ...set('new', 1), is_unreachable: true }, set('new', 2)];
+  assert.match(choice(sets, { set: 'set1' }).warnings.join(), /^the backup set set1 is unreachable/);
+  assert.deepEqual(choice(sets).warnings, []);
+});
+
 test('the set of an empty deploy does not win by being the newest', () => {
   const sets = [set('old', 1), set('new', 2)];
   assert.throws(() => chosen(sets), /--cluster old \(.*\) or --cluster new \(this one, /);

@@ -52,7 +52,12 @@ export function chooseBackupSet(
   const suspectWarnings = last.suspect
     ? [last === set ? suspectNote : `${suspectNote}. To take it instead, use --set ${last.id}`]
     : [];
-  return { set, warnings: [...suspectWarnings, ...listOriginWarnings(set, backupSets, ownClusterId)] };
+  const warnings = [...suspectWarnings, ...listOriginWarnings(set, backupSets, ownClusterId)];
+  if (set.is_unreachable)
+    warnings.push(
+      `the backup set ${set.id} is unreachable, so its restore may fail: a part of it was on a node that is down or removed. "swarm stack backups ${stack}" shows which sets are good`,
+    );
+  return { set, warnings };
 }
 
 /**
