@@ -34,3 +34,30 @@ test('an image without pipefail refuses a pipe, and runs any other dump', () => 
   assert.match(stderr, /Leave the pipe out/);
   assert.equal(run('false || echo whole', 'old sh').stdout, 'whole\n');
 });
+
+test('a bar that is no pipe needs no pipefail', () => {
+  for (const script of [
+    `echo -F'|'x`,
+    'echo "a|b" a\\|b',
+    `echo "$(echo "a|b")" "it's|"`,
+    'echo a # b | c',
+    'echo a >|/dev/null',
+    'case $1 in a|shop) echo a;; b | c) echo b;; esac',
+  ])
+    assert.equal(run(script, 'old sh').status, 0, script);
+});
+
+test('a pipe is found among quotes', () => {
+  for (const script of [
+    `false '|'|/bin/cat`,
+    `false "it's" | /bin/cat && : "it's"`,
+    'false \\" a#b | /bin/cat && : \\"',
+    'x="$(false "a" | /bin/cat)"',
+    'x="`false | /bin/cat`"',
+    `# it's\nfalse | /bin/cat # it's`,
+    `eval 'false | /bin/cat'`,
+    `: <<E\nit's\nE\nfalse | /bin/cat`,
+    'case a in a|b) (false|/bin/cat);; esac',
+  ])
+    assert.equal(run(script, 'old sh and bash').status, 1, script);
+});
