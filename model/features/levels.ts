@@ -17,3 +17,5 @@ export const STANDALONE_BASE_BACKUPS_LEVEL = 25;
 export const RAW_ERRORS_LEVEL = 25;
 /** From this level on, a revision has a consent for each service, instead of one flag for all. */
 export const REVISION_CONSENTS_LEVEL = 25;
+/** Nodes report the address on which a program of their host listens. */
+export const LISTENER_ADDRESSES_LEVEL = 25;
