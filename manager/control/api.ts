@@ -123,9 +123,10 @@ interface ClusterApiOptions
  */
 export function createClusterApi(options: ClusterApiOptions): ClusterApi {
   const methods = buildClusterMethods((callInfo) => (request, call, sink) => {
-    const serve = (store: Store, servedRequest = request, servedSink = sink): Promise<unknown> => {
+    const serve = (store: Store, servedRequest = request, servedSink = sink, stop?: AbortSignal): Promise<unknown> => {
+      const servedCall = stop ? { ...call, signal: AbortSignal.any([call.signal, stop]) } : call;
       const attributedStore = withOrigin(store, () => ({ author: call.author ?? '' }));
-      return createMethod({ ...options, store: attributedStore }, callInfo)(servedRequest, call, servedSink);
+      return createMethod({ ...options, store: attributedStore }, callInfo)(servedRequest, servedCall, servedSink);
     };
     /** The calling user (the holder of a certificate or sign-in), if their role is below `admin`. */
     const restrictedUser = findRestrictedHolder(call.caller);

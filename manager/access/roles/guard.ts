@@ -5,11 +5,13 @@
 import { filterLazyList } from '../../../lib/listing.js';
 import { splitFilters } from '../../../model/access/label-filter.js';
 import { LogMasker } from '../../../model/access/log-masker.js';
+import { runMaskedSearch } from '../../../model/access/masked-search.js';
 import { checkRole } from '../../../model/access/roles.js';
 import type { MethodsWithMinRole } from '../../../model/access/table.js';
 import { CLUSTER_CALL_ROLES } from '../../../model/access/table.js';
 import type { ClusterApi, ClusterMethod, StreamSink } from '../../../model/cluster-api.js';
 import type { ListRequest } from '../../../proto/gen/swarm/v1/ListRequest.js';
+import type { SearchLogsRequest } from '../../../proto/gen/swarm/v1/SearchLogsRequest.js';
 import type { GrantHolder } from '../../../proto/rpc/caller.js';
 import type { Store, StoreView } from '../../store/types.js';
 import { RESPONSE_REDACTORS, type ResponseRedactor } from './redactors.js';
@@ -76,7 +78,7 @@ const listFilters = LIST_FILTERS as PerMethod<(list: unknown, fits: LabelPredica
 export async function runGuardedCall(
   { store, barrier }: Options,
   { name, holder, request, sink }: GuardedCall,
-  serve: (store: Store, request: object, sink: StreamSink<unknown> | undefined) => Promise<unknown>,
+  serve: (store: Store, request: object, sink: StreamSink<unknown> | undefined, stop?: AbortSignal) => Promise<unknown>,
 ): Promise<unknown> {
   checkRole(holder, CLUSTER_CALL_ROLES[name], `the call ${name.charAt(0).toUpperCase()}${name.slice(1)}`);
   const createAuthorizer = (): StackAuthorizer => new StackAuthorizer(store.view, holder);
@@ -98,8 +100,12 @@ export async function runGuardedCall(
     return filter(redact(await serve(restrictedStore, { ...request, filters: safeFilters }, undefined)), matchesLabels);
   }
   if (!sink) return redact(await serve(restrictedStore, request, undefined));
-  return serve(restrictedStore, request, {
+  const redactingSink: StreamSink<unknown> = {
     write: (message) => sink.write(redact(message)),
     onDrain: (next) => sink.onDrain(next),
-  });
+  };
+  if (name !== 'searchLogs') return serve(restrictedStore, request, redactingSink);
+  return runMaskedSearch(logs, request as SearchLogsRequest, redactingSink, (...args) =>
+    serve(restrictedStore, ...args),
+  );
 }

@@ -50,3 +50,29 @@ test("roles: logs mask a service's passwords for those who may not see its value
   // Every role reads the log of a commit, which quotes the lines of failed tasks.
   assert.equal(createStackLogRedactor(store.view, 'bank')(URL), 'postgres://postgres:(hidden)@db');
 });
+
+test('roles: a search does not confirm a guess at a masked password, and ends at its limit', async () => {
+  const { store, clock, asAdmin } = await twoStacks();
+  const task_template = { container_spec: { env: [`DATABASE_URL=${URL}`] } };
+  await asAdmin('createService', { spec: serviceOf('bank', 'app', { task_template }) });
+  const search = (_: object, sink: StreamSink<object>, signal: AbortSignal) => {
+    sink.write({ origins: ['a', 'b', 'c'].map((task_id) => ({ task_id, service_name: 'bank_app' })) });
+    for (const task of ['a', 'a', 'b', 'c']) sink.write({ lines: [toLine(task)] });
+    return Promise.try(() => signal.throwIfAborted());
+  };
+  const api = apiWith({ store, clock, random: new SeededRandom(1), ...({ logs: { search } } as object) });
+
+  async function findTasks(call: ClusterCall, pattern: string, limits = {}): Promise<string> {
+    let tasks = '';
+    const write = (message: unknown): boolean => {
+      for (const { task_id } of (message as { lines?: { task_id: string }[] }).lines ?? []) tasks += task_id;
+      return true;
+    };
+    const request = whole('searchLogs', { filter: { pattern, ignore_case: true }, ...limits });
+    await (api.searchLogs as AnyMethod)(request, call, { write, onDrain: () => undefined });
+    return tasks;
+  }
+  assert.equal(await findTasks(callAs('view'), 'postgres:o'), '');
+  assert.equal(await findTasks(callAs('admin'), 'postgres:o'), 'aabc');
+  assert.equal(await findTasks(callAs('view'), 'Cannot reach', { limit: 2, task_limit: 1 }), 'ab');
+});

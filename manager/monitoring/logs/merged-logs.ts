@@ -19,7 +19,7 @@ import type { StackSelector } from '../../../proto/gen/swarm/v1/StackSelector.js
 import type { Service, Task } from '../../../proto/types.js';
 import type { Commit, StoreView } from '../../store/types.js';
 import { LogReaderRegistry, type LogClientClass, type LogReader } from './readers.js';
-import { parseSearchRequest } from './search/request.js';
+import { parseSearchRequest } from '../../../model/logs/search-request.js';
 import { LogSearchRun, type LogSearchDependencies } from './search/search-run.js';
 import { mayHaveLines, readExistingLines, type LogReadDependencies } from './task-lines.js';
 

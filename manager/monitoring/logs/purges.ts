@@ -15,7 +15,7 @@ import type { LogGap } from '../../../proto/gen/swarm/v1/LogGap.js';
 import type { LogPurge } from '../../../proto/gen/swarm/v1/LogPurge.js';
 import type { Cluster } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import type { ValidatedLogSearch } from './search/request.js';
+import type { ValidatedLogSearch } from '../../../model/logs/search-request.js';
 
 /**
  * The last lines of a failed task are read shortly before their timeline entry gets its timestamp. So an entry up to

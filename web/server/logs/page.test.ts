@@ -5,6 +5,7 @@ import { makeService } from '../../../proto/objects.js';
 import type { PageDirection, LogCounts, LogPage, LogQuery, LogEntryPosition } from '../../protocol/logs.js';
 import { ALL_OF_WEB, LogCluster, timeAt } from '../testing/log-cluster.js';
 import { countMatches } from './counts.js';
+import { searchLogs } from './search.js';
 import { LINE_BYTES_MAX } from './entries.js';
 import { readLogPage } from './page.js';
 
@@ -153,4 +154,28 @@ test("log pages: only an admin gets the service's passwords, in lines and in the
   const asAdmin = { ...context, user: { ...context.user, role: 'admin' as const } };
   const page = await readLogPage({ query: ALL_OF_WEB, toward: 'earlier', from: null }, asAdmin);
   assert.match(JSON.stringify(page), /wrong: open-sesame.*bye open-sesame/);
+});
+
+test('log searches: a guess at a masked password changes no line, limit or count', async () => {
+  const cluster = new LogCluster();
+  const task_template = { container_spec: { env: ['DATABASE_URL=postgres://postgres:open-sesame@db'] } };
+  cluster.mirror.state.services.set('s', makeService({ id: 's', spec: { name: 'web', task_template } }));
+  cluster.print('a', 1000, 'wrong: open-sesame');
+  cluster.print('b', 2000, 'ready');
+  await cluster.clock.advance(60_000);
+  const search = async (pattern: string, options = {}) => {
+    const found = { lines: [] as string[], counts: [] as number[] };
+    const query = { ...ALL_OF_WEB, pattern, since: timeAt(0), until: timeAt(3000) };
+    const { origins } = await searchLogs(query, options, cluster.context, ({ lines = [], counts = [] }) => {
+      found.lines.push(...lines.map(({ data }) => data.toString()));
+      if (counts.length > 0) found.counts = counts;
+      return true;
+    });
+    return { ...found, tasks: [...origins.keys()] };
+  };
+  for (const options of [{}, { limit: 1 }, { spans: 3 }])
+    for (const prefix of ['', 'ready|', 'hidden|', '^$|'])
+      assert.deepEqual(await search(`${prefix}open-s`, options), await search(`${prefix}open-x`, options));
+  assert.deepEqual(await search('r', { limit: 1 }), { lines: ['wrong: (hidden)'], counts: [], tasks: ['a'] });
+  assert.deepEqual((await search('r', { spans: 3 })).counts, [0, 1, 1]);
 });

@@ -3,6 +3,8 @@
  * about PAGE_LINES lines. The nodes evaluate the pattern, since doing that here could block this thread for seconds.
  */
 import { parseTime } from '../../../lib/clock.js';
+import { runMaskedSearch, type RunSearch } from '../../../model/access/masked-search.js';
+import type { StreamSink } from '../../../model/cluster-api.js';
 import type { LogGap } from '../../../proto/gen/swarm/v1/LogGap.js';
 import type { LogLine as StoredLine } from '../../../proto/gen/swarm/v1/LogLine.js';
 import type { LogOrigin } from '../../../proto/gen/swarm/v1/LogOrigin.js';
@@ -55,19 +57,19 @@ export async function searchLogs(
     if (!stop.signal.aborted && !onResponse(masker.maskResponse(response))) stop.abort();
     return true;
   };
-  await cluster
-    .searchLogs(
-      {
-        scope: { stack: '', service_names: [], task_ids: [], slot: 0, ...scope },
-        filter: { pattern, ignore_case: ignoresCase, since, until, ...streams },
-        ...{ newest_first: false, limit: 0, spans: 0, task_limit: 0, ...options },
-      },
-      { ...call, signal: AbortSignal.any([call.signal, stop.signal]) },
-      { write: (message) => write(message as Partial<SearchLogsResponse>), onDrain: (listener) => listener() },
-    )
-    .catch((error: unknown) => {
-      if (!stop.signal.aborted) throw error;
-    });
+  const request: SearchLogsRequest = {
+    scope: { stack: '', service_names: [], task_ids: [], slot: 0, ...scope },
+    filter: { pattern, ignore_case: ignoresCase, since, until, ...streams },
+    ...{ newest_first: false, limit: 0, spans: 0, task_limit: 0, ...options },
+  };
+  const sink: StreamSink<Partial<SearchLogsResponse>> = { write, onDrain: (listener) => listener() };
+  const run: RunSearch = (sent, receiver, limitReached = stop.signal) =>
+    cluster.searchLogs(sent, { ...call, signal: AbortSignal.any([call.signal, stop.signal, limitReached]) }, receiver);
+  try {
+    await (context.user.role === 'admin' ? run(request, sink) : runMaskedSearch(masker, request, sink, run));
+  } catch (error) {
+    if (!stop.signal.aborted) throw error;
+  }
   call.signal.throwIfAborted();
   return metadata;
 }

@@ -18,7 +18,7 @@ import type { SearchLogsResponse } from '../../../../proto/gen/swarm/v1/SearchLo
 import type { CallNode } from '../../../access/tunnels/node-calls.js';
 import { formatNodeName } from '../../../rules/volumes/find.js';
 import type { StoreView } from '../../../store/types.js';
-import type { PartialSearchResponse, ValidatedLogSearch } from './request.js';
+import type { PartialSearchResponse, ValidatedLogSearch } from '../../../../model/logs/search-request.js';
 
 const MESSAGE_BYTES_MAX = 1024;
 /** A truncated line ends with a remark, which needs some room. */

@@ -28,7 +28,7 @@ import {
 } from '../task-lines.js';
 import { searchNodeLogs } from './node-search.js';
 import { mergeByTime } from './merge.js';
-import type { PartialSearchResponse, ValidatedLogSearch } from './request.js';
+import type { PartialSearchResponse, ValidatedLogSearch } from '../../../../model/logs/search-request.js';
 import { STACK_LABEL } from '../../../../model/labels.js';
 import type { LogOrigin } from '../../../../proto/gen/swarm/v1/LogOrigin.js';
 

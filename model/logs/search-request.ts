@@ -1,11 +1,11 @@
 /** Validates a log search request, before any node sees it. */
-import { swarmError } from '../../../../lib/errors.js';
-import { limits } from '../../../../lib/limits.js';
-import { parseLogStamp } from '../../../../lib/log-stamp.js';
-import type { LogFilter } from '../../../../proto/gen/swarm/v1/LogFilter.js';
-import type { LogScope } from '../../../../proto/gen/swarm/v1/LogScope.js';
-import type { SearchLogsRequest } from '../../../../proto/gen/swarm/v1/SearchLogsRequest.js';
-import type { SearchLogsResponse } from '../../../../proto/gen/swarm/v1/SearchLogsResponse.js';
+import { swarmError } from '../../lib/errors.js';
+import { limits } from '../../lib/limits.js';
+import { parseLogStamp } from '../../lib/log-stamp.js';
+import type { LogFilter } from '../../proto/gen/swarm/v1/LogFilter.js';
+import type { LogScope } from '../../proto/gen/swarm/v1/LogScope.js';
+import type { SearchLogsRequest } from '../../proto/gen/swarm/v1/SearchLogsRequest.js';
+import type { SearchLogsResponse } from '../../proto/gen/swarm/v1/SearchLogsResponse.js';
 
 /** The times in `filter` are normalized, so that they compare as text. "" means no bound. */
 export type ValidatedLogSearch = SearchLogsRequest & { scope: LogScope; filter: LogFilter };
