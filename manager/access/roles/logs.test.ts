@@ -69,7 +69,7 @@ test('roles: a search does not confirm a guess at a masked password, and ends at
       return true;
     };
     const request = whole('searchLogs', { filter: { pattern, ignore_case: true }, ...limits });
-    await (api.searchLogs as AnyMethod)(request, call, { write, onDrain: () => undefined });
+    await (api.searchLogs as AnyMethod)(request as object, call, { write, onDrain: () => undefined });
     return tasks;
   }
   assert.equal(await findTasks(callAs('view'), 'postgres:o'), '');
