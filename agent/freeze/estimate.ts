@@ -6,13 +6,7 @@ import type { TreePath } from '../volumes/tree.js';
 import { sumBytes } from './listing.js';
 import { FROZEN_LANES } from './patch.js';
 import { isSettled, listWritten } from './plan.js';
-import type { CopyPass } from './private-copy.js';
-
-export interface FreezeEstimate {
-  duration: Millis;
-  /** What takes most of that time, as in "245000 files". */
-  cause: string;
-}
+import type { CopyPass, FreezeEstimate } from './private-copy.js';
 
 export interface PassTimes {
   listing: Millis;

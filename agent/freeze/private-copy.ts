@@ -21,7 +21,6 @@ import { formatDiskAmount, type DiskBudget } from '../holder/budget.js';
 import type { TreePath } from '../volumes/tree.js';
 import { removePaths, writePaths, type PassFolders } from './copy-files.js';
 import { COPIES_FOLDER, getCopiesFolder, removeCopiesFolder } from './copy-folder.js';
-import type { FreezeEstimate } from './estimate.js';
 import {
   findDifference,
   formatPath,
@@ -125,6 +124,12 @@ export class PrivateCopy {
       });
     });
   }
+}
+
+export interface FreezeEstimate {
+  duration: Millis;
+  /** What takes most of that time, as in "245000 files". */
+  cause: string;
 }
 
 /** One comparison of the volume with its copy. */
