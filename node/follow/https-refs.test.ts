@@ -11,6 +11,7 @@ import { buffer } from 'node:stream/consumers';
 import test, { type TestContext } from 'node:test';
 import { SystemClock } from '../../lib/clock.js';
 import { serverCertificate } from '../../manager/monitoring/channels/testing/certificate.js';
+import { GitRefusal } from '../../manager/services/follows/runner.js';
 import { makeStackFollow } from '../../proto/follow-objects.js';
 import { HttpsRefs } from './https-refs.js';
 
@@ -117,7 +118,8 @@ test('the token is given if only the second request is refused, and a pause is p
   server.intercept = (request, response) => request.method === 'POST' && requireLogin(request, response);
   assert.equal(await server.find({ token: 't0ken' }), server.head);
   server.intercept = (_request, response) => response.writeHead(429, { 'Retry-After': '90' }).end();
-  await assert.rejects(server.find(), ({ cause }) => cause.retryAfter === 90_000 && !cause.isLogin);
+  const isPause = ({ cause }: Error) => cause instanceof GitRefusal && cause.retryAfter === 90_000 && !cause.isLogin;
+  await assert.rejects(server.find(), isPause);
 });
 
 test("the host's authorities count from when they are installed, unless the stack has its own", async (t) => {

@@ -83,7 +83,7 @@ const gitlab: GitProvider = {
    */
   async post({ url, repository }, { commit, state, description, name, branch }, send) {
     const project = `${url}/projects/${encodeURIComponent(repository.join('/'))}`;
-    const query = new URLSearchParams({ name, ref: branch, per_page: '1' });
+    const query = new URLSearchParams({ name, ref: branch, per_page: '1' }).toString();
     const earlier = await send({ url: `${project}/repository/commits/${commit}/statuses?${query}` });
     if (earlier.status !== 200) return earlier;
     const pipelineId = /"pipeline_id":\s*(\d+)/.exec(earlier.body)?.[1];
