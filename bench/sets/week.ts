@@ -3,20 +3,14 @@
  * write a second stand for 1 GiB and ten. The rows are hexadecimal text, which compresses to about half.
  *
  * All 604,800 writes are real, with a checkpoint after each 300. The time is not: restic gets it as an option. Of each
- * day's 96 backups, the last three are made. The others would expire within the hour, and leave nothing after a prune.
+ * day's 96 backups, the last three are made, and the daily ones and the last two are kept.
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { toKeepOptions } from '../../agent/backups/snapshots.js';
 import { resticProgram } from '../../e2e/images/restic.js';
 import { until } from '../../e2e/lab/run.js';
-import { must } from '../../lib/assert.js';
 import { formatBytes } from '../../lib/format.js';
 import { limits } from '../../lib/limits.js';
-import { FEATURE_LEVEL } from '../../lib/version.js';
-import { STACK_LABEL } from '../../model/labels.js';
-import { resolveStackBackup } from '../../model/stack/backup.js';
-import { makeCluster, makeService } from '../../proto/objects.js';
 import type { MethodsBench } from './methods.js';
 
 const ROWS = 400_000;
@@ -50,8 +44,6 @@ export async function measureWeek(bench: MethodsBench): Promise<boolean> {
 }
 
 async function runWeek({ shell, home }: MethodsBench, writes: string) {
-  const { spec } = makeService({ spec: { labels: { [STACK_LABEL]: 'shop' } } });
-  const { keep } = must(resolveStackBackup(spec, makeCluster({ feature_level: FEATURE_LEVEL })), 'the default policy');
   const restic = `${await resticProgram()} --quiet --cache-dir cache -p password -r week`;
   const measure = async (path: string): Promise<number> => Number(await shell(`du -sB1 ${path} | cut -f1`));
   const runSql = (sql: string): Promise<string> => {
@@ -78,7 +70,7 @@ async function runWeek({ shell, home }: MethodsBench, writes: string) {
         `docker pause week; ${restic} backup --time '2020-01-0${day} ${time}:00' ${DATA}; docker unpause week`,
       );
       const before = await measure('week');
-      await shell(`${restic} forget --prune ${toKeepOptions(must(keep, 'the default retention')).join(' ')}`);
+      await shell(`${restic} forget --prune --keep-last 2 --keep-daily 7`);
       Object.assign(sizes, {
         upload: before - sizes.end,
         peak: Math.max(sizes.peak, before),
