@@ -64,7 +64,8 @@ test('app upgrade: the dialog of a failed deploy offers the set, and its "Roll b
   const offer = failure?.upgradeRestore ?? assert.fail('no set is offered');
   const rollback = await tab.ask('action.plan', { kind: 'roll-back-stack', stack: 'shop', revision: 1 });
   assert.match(rollback.losses.join(), new RegExp(`earlier image app:1 .*restore --set ${offer.backup_set} shop`));
-  assert.deepEqual([rollback.nameToConfirm, rollback.consent], ['shop', { accept: ['EARLIER_IMAGE=shop_app'] }]);
+  assert.equal(rollback.nameToConfirm, 'shop');
+  assert.match(JSON.stringify(rollback.consent), /^\{"accept":\["EARLIER_IMAGE=shop_app@\w{8}"\]\}$/);
   await act(toRollbackAction(offer));
   assert.deepEqual([world.listRunning(), world.data], [['app:1'], '1:rows']);
 });
