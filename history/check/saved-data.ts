@@ -2,7 +2,7 @@
 import { HOUR, MINUTE, type Millis } from '../../lib/clock.js';
 import { formatCount } from '../../lib/format.js';
 import type { ContainerRun } from '../backend.js';
-import { getOutput, type CallRecord, type History, type Site, type StatusReport } from '../history.js';
+import { getOutput, type CallRecord, type History, type Site, type StatusReport, type VolumeRisk } from '../history.js';
 import { formatCommand, formatTime, listData, toBit } from './facts.js';
 import { reliesOnDefaultBackups } from './policies.js';
 import type { Violation } from './violation.js';
@@ -28,12 +28,11 @@ export function listUnsavedVolumes(observed: Observed, report: StatusReport, wri
   if (report.problems.some(({ rule }) => rule.startsWith('backup_'))) return [];
   const writes = observed.calls.filter((call) => toBit(call) !== 0n && call.outcome === 'ok' && call.end <= writtenBy);
   const writers = new Set(writes.map(({ server }) => server));
+  // `status` names no backup of data that a replica has in full. `checkUndo` still demands one.
+  const isRecent = ({ protection, savedUntil, backupAt = savedUntil }: VolumeRisk): boolean =>
+    protection === 'synchronous' || protection === 'peers' || (backupAt ?? -Infinity) >= report.at - SET_TIME;
   const isSaved = (volume: string): boolean =>
-    report.risks.some(
-      (risk) =>
-        risk.volume.replace(/@.*/, '') === volume &&
-        (risk.backupAt ?? risk.savedUntil ?? -Infinity) >= report.at - SET_TIME,
-    );
+    report.risks.some((risk) => risk.volume.replace(/@.*/, '') === volume && isRecent(risk));
   return observed.runs
     .filter((run) => writers.has(run.id) && (run.end ?? Infinity) > report.at && isCoveredByDefault(observed, run))
     .flatMap((run) => listData(run).map(({ source }) => source))
