@@ -93,6 +93,8 @@ export const COMMAND_WARNING_REASONS = {
     node_change_effect: "Tasks wait for a node's data, or leave data that is theirs alone. Nothing is deleted.",
     init_report:
       'A new swarm has found leftovers, or tasks wait for data, or its address may be unreachable. Nothing is deleted.',
+    recovery_key_missing:
+      'A new swarm could not issue its recovery key. It has no data yet, and a command issues it later.',
     docker_socket_taken: "Another program has the Docker API's socket. Commands that need it fail.",
     join_report: 'A host has leftovers of a former swarm, or its tunnels are untested. Nothing is deleted or leaks.',
     leave_report: 'Volumes, folders and images stay on a host that has left. Nothing is deleted.',

@@ -44,7 +44,7 @@ export async function handOverRecoveryKey(app: App, { isRemote }: { isRemote: bo
   } catch (error) {
     if (!(error instanceof SwarmError)) throw error;
     const text = `you have no recovery key yet: ${getErrorMessage(error)}. Get it with "swarm manager recovery-key"`;
-    printWarning(io, createWarning('init_report', text));
+    printWarning(io, createWarning('recovery_key_missing', text));
   }
 }
 
