@@ -35,9 +35,12 @@ interface Options extends Selection {
   withCurrentSoftware?: boolean;
   /** Only scenarios that run alone start before it has ended. */
   otherWork?: Promise<unknown>;
+  /** Gets the name of each scenario that passes. */
+  onPass?: ((name: string) => void) | undefined;
 }
 
-export async function e2e({ times = 1, withCurrentSoftware, otherWork, ...selection }: Options): Promise<Tally> {
+export async function e2e(options: Options): Promise<Tally> {
+  const { times = 1, withCurrentSoftware, otherWork, onPass, ...selection } = options;
   const files = compiledFiles('.e2e.js', selection);
   if (files.length === 0 && selection.shard) return { passed: 0, failed: 0, skipped: 0 };
   if (files.length === 0) throw new Error(`no end-to-end test matches ${selection.words?.join(' ')}`);
@@ -57,7 +60,7 @@ export async function e2e({ times = 1, withCurrentSoftware, otherWork, ...select
   const onCosts = (name: string, ofFile: Costs): void =>
     writeFileSync(join(CHECKOUT, table), costTable(costs.set(name, ofFile)));
   const run = { files: rounds, alone, otherWork, setups, perCore: FILES_PER_CORE, verbose: true, skipsFail: inCi };
-  const records = { journal: selection.journal, record: new TimeRecord(CHECKOUT), onCosts };
+  const records = { journal: selection.journal, record: new TimeRecord(CHECKOUT), onCosts, onPass };
   const tally = await runTests({ ...run, ...records }).finally(yieldAgain);
   console.log(`${table} shows where the processor time went.`);
   await Lab.sweep(console.log); // cleans up after files that were killed

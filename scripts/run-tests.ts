@@ -41,6 +41,8 @@ export interface TestRun {
   record: TimeRecord;
   /** Gets the files that pass. Those that it already has are left out. */
   journal?: Journal | undefined;
+  /** Gets the name of each file that passes. */
+  onPass?: ((name: string) => void) | undefined;
   /** Whether a skipped test fails the run. */
   skipsFail?: boolean;
   /** Gets the costs of each file that has ended. */
@@ -105,6 +107,7 @@ export async function runTests(run: TestRun): Promise<Tally> {
     if (!hasPassed) return;
     record.add(getTestFileName(path), times);
     journal?.add(getTestFileName(path));
+    run.onPass?.(getTestFileName(path));
   };
   const runTogether = (paths: string[]) => runAll(paths, new Room(availableParallelism(), perCore), start, onEnd);
   for (const path of files.filter((each) => alone.includes(each))) await runTogether([path]);

@@ -5,6 +5,7 @@ import { parseArgs } from 'node:util';
 import { CHECKOUT } from '../e2e/lab/programs.js';
 import { e2e } from './e2e.js';
 import { e2eMatrix } from './e2e-matrix.js';
+import { RoundRecord } from './round-record.js';
 import type { Tally } from './run-tests.js';
 import { parseShard, type Shard } from './shards.js';
 import { Journal } from './test-record.js';
@@ -17,7 +18,8 @@ import { unit, type Selection } from './unit.js';
  * test:promises` runs only the tests of the second tier (tiers.ts), about half of its scenarios on current software
  * (e2e-setups.ts). `npm run test:all` runs all tiers, and end-to-end tests on other engines and tools. With
  * `--continue`, each leaves out the files that have passed since its last start without that flag.
- * With `--shard K/N`, it runs one of N parts of the files. The first part has the lint.
+ * With `--shard K/N`, it runs one of N parts of the files. The first part has the lint. With `--record`, the scenarios
+ * that pass count for the round (round-record.ts).
  */
 
 type Part = [name: string, run: () => Promise<Tally>];
@@ -44,7 +46,7 @@ async function lint(): Promise<Tally> {
  */
 function together(selection: Selection): Promise<Tally> {
   const unitTests = unit(selection, { always: 0.5, most: 1.5 });
-  return sum([unitTests, e2e({ ...selection, withCurrentSoftware: true, otherWork: unitTests })]);
+  return sum([unitTests, e2e({ ...selection, withCurrentSoftware: true, otherWork: unitTests, onPass })]);
 }
 
 function listParts(command: 'main' | 'promises' | 'all', journal: Journal, shard?: Shard): Part[] {
@@ -55,16 +57,19 @@ function listParts(command: 'main' | 'promises' | 'all', journal: Journal, shard
   const parts: Part[] = [
     hasLint ? ['lint and unit tests', () => sum([lint(), unitTests()])] : ['unit tests', unitTests],
   ];
-  parts.push(['end-to-end tests', () => e2e({ tiers, journal, shard })]);
+  parts.push(['end-to-end tests', () => e2e({ tiers, journal, shard, onPass })]);
   if (command === 'all')
     parts.push(['end-to-end tests on other engines and tools', () => e2eMatrix({ journal, shard })]);
   return parts;
 }
 
 const flag = { type: 'boolean' } as const;
-const { values } = parseArgs({ options: { all: flag, promises: flag, continue: flag, shard: { type: 'string' } } });
+const { values } = parseArgs({
+  options: { all: flag, promises: flag, continue: flag, record: flag, shard: { type: 'string' } },
+});
 const shard = values.shard === undefined ? undefined : parseShard(values.shard);
 const command = values.all ? 'all' : values.promises ? 'promises' : 'main';
+const onPass = values.record ? new RoundRecord(CHECKOUT).createRecorder() : undefined;
 const journalPath = join(CHECKOUT, `dist/passed-${command}${shard ? `-${shard.number}` : ''}.txt`);
 
 const begin = performance.now();

@@ -25,7 +25,7 @@ jobs:
       REPOSITORY: ${{ github.server_url }}/${{ github.repository }}
     steps:
       - uses: actions/checkout@v7
-        with: { persist-credentials: false }
+        with: { persist-credentials: false, fetch-depth: 0 } # the record of passes names earlier commits
       - uses: actions/checkout@v7
         with: { repository: nodejs/release-keys, path: .nodejs-keys, persist-credentials: false }
       - uses: actions/setup-node@v7
