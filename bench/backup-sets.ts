@@ -75,11 +75,12 @@ let lab: Lab;
 const shell = (host: string, script: string): Promise<string> =>
   lab.must(host, ['bash', '-ec', `cd ${home}; ${script}`]);
 
+/** Default backups have their own parts, and would run in the middle of these measurements. */
 async function newCluster(host: string): Promise<void> {
   await lab.startSwarmd(host);
   await shell(
     host,
-    `swarm init --advertise-addr ${lab.address(host)}; swarm backup-target create --password-file password --recovery-key-file key vault ${home}/vault`,
+    `swarm init --default-backups=false --advertise-addr ${lab.address(host)}; swarm backup-target create --password-file password --recovery-key-file key vault ${home}/vault`,
   );
 }
 

@@ -39,6 +39,7 @@ const MIGRATED = [
   ...['datasets.new', 'services.data_switch', 'services.gives_up_no_data'],
   ...['backup_targets.password_known_to', 'volumes.new', 'volumes.purposes', 'volumes.anonymous.stack'],
   ...['volumes.policy.backup', 'volumes.stacks', 'stack_backups.new'], // default backups
+  ...['volumes.secondary', 'stack_backups.secondary'], // the same beside an x-backup
   'stack_follows.spec.interval', // the former default becomes adaptive
 ];
 /** Replicas get copies of a volume of logs. A test below checks that those of uploads still share theirs. */

@@ -4,6 +4,8 @@
  */
 import type { Network as NetworkMessage } from './gen/swarm/v1/Network.js';
 import type { Config as ConfigMessage } from './gen/swarm/v1/Config.js';
+import type { SecondaryBackups } from './gen/swarm/v1/SecondaryBackups.js';
+import type { SecondarySets } from './gen/swarm/v1/SecondarySets.js';
 import type { Secret as SecretMessage } from './gen/swarm/v1/Secret.js';
 import type { Cluster as ClusterMessage } from './gen/swarm/v1/Cluster.js';
 import type { ContainerSpec } from './gen/swarm/v1/ContainerSpec.js';
@@ -69,7 +71,10 @@ export type Secret = WithNonNull<SecretMessage, 'version' | 'spec'>;
 export type Config = WithNonNull<ConfigMessage, 'version' | 'spec'>;
 /** `state` is null until the allocator has set it. */
 export type Network = WithNonNull<NetworkMessage, 'version' | 'spec'>;
-export type Volume = WithNonNull<VolumeMessage, 'version' | 'policy' | 'backup_status'>;
+export type Volume = Override<
+  WithNonNull<VolumeMessage, 'version' | 'policy' | 'backup_status'>,
+  { secondary: WithNonNull<SecondaryBackups, 'status'> | null }
+>;
 /** A place that stores backups: S3, SFTP or a folder. */
 export type BackupTarget = WithNonNull<BackupTargetMessage, 'version' | 'spec' | 'managers_status'>;
 /** A stored version of a service, to which a rollback can return. */
@@ -107,7 +112,11 @@ export type StackOperation = Override<
 >;
 export type StackBackup = Override<
   WithNonNull<StackBackupMessage, 'version' | 'status'>,
-  { operation: StackOperation | null; history: StackOperation[] }
+  {
+    operation: StackOperation | null;
+    history: StackOperation[];
+    secondary: Override<WithNonNull<SecondarySets, 'status'>, { history: StackOperation[] }> | null;
+  }
 >;
 /** The deploy of one commit of a followed branch. */
 export type FollowAttempt = WithNonNull<FollowAttemptMessage, 'commit'>;

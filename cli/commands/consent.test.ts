@@ -44,7 +44,9 @@ test('a script answers the questions that the JSON lists, and later deploys do n
 
 test('a script may still answer a question that has been removed', async (t) => {
   const { deploy } = await liveSwarm(t);
-  const flags = ['port-takeover=shop_web', 'dump-pipe', 'unselected-service'].map((code) => `--accept ${code}`);
+  const flags = ['port-takeover=shop_web', 'dump-pipe', 'unselected-service', 'rarer-backups'].map(
+    (code) => `--accept ${code}`,
+  );
   assert.equal((await deploy(createFile({ web: 7000 }), flags.join(' '))).code, 0);
 });
 

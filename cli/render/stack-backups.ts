@@ -8,6 +8,7 @@ import { parseTime, type Millis } from '../../lib/clock.js';
 import { formatDockerBytes, formatHumanDuration } from '../../lib/human.js';
 import { listMissingNames, isPartialSet } from '../../model/stack/partial-set.js';
 import { describePin } from '../../model/stack/pinned-sets.js';
+import { isBuiltIn } from '../../model/volume/built-in.js';
 import { truncateToSecond } from '../../model/volume/spans.js';
 import type { RestoreStackResponse } from '../../proto/gen/swarm/v1/RestoreStackResponse.js';
 import type { BackupSet } from '../../proto/types.js';
@@ -25,6 +26,7 @@ export function renderBackupSets(
   { format, ownCluster }: { format: string; ownCluster: string },
   now: Millis,
 ): string {
+  const hasBothTargets = new Set(backupSets.map(isBuiltIn)).size > 1;
   const columns: ListColumn<BackupSet>[] = [
     { key: 'Stack', header: 'STACK', value: ({ stack }) => stack },
     { key: 'ID', header: 'SET', value: ({ id }) => id },
@@ -52,7 +54,7 @@ export function renderBackupSets(
       cell: ({ cluster_id: id }) => (id === ownCluster ? `${id} (this one)` : id),
     },
     { key: 'Release', header: 'RELEASE', value: ({ release }) => release, extra: true },
-    { key: 'Target', header: 'TARGET', value: ({ target }) => target, extra: true },
+    { key: 'Target', header: 'TARGET', value: ({ target }) => target, extra: !hasBothTargets },
     { key: 'Snapshot', header: 'SNAPSHOT', value: ({ snapshot }) => snapshot, extra: true },
   ];
   return renderList(backupSets, columns, { format, quiet: false });

@@ -6,11 +6,13 @@
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { formatWait } from '../../lib/format.js';
+import { getBackupActivity } from '../../model/volume/activity.js';
 import {
   listManagersBackupProblems,
   listVolumeBackupProblems,
   type BackupProblem,
 } from '../../model/volume/backup-health.js';
+import { BUILT_IN_TARGET } from '../../model/volume/built-in.js';
 import { listDoubtKinds, type DoubtKind } from '../../model/volume/doubts.js';
 import { formatVolumeRef, type NodeNameLookup } from '../../model/volume/refs.js';
 import { MANAGERS_VOLUME_ID } from '../../model/volume/repository.js';
@@ -37,6 +39,8 @@ export interface BackupStateRow {
   doubts: DoubtKind[];
   /** The state to show if there is no problem and no doubt. */
   note: string;
+  /** The time of the last good default backup, if those go on beside the `x-backup`. */
+  lastDefault?: string;
 }
 
 /** Returns the problem as sentences, with its advice. */
@@ -59,7 +63,16 @@ export function toBackupStateRows(
     const { target = '', schedule: ownSchedule = '' } = policy.backup ?? {};
     const schedule = ownSchedule || (volume.stacks.length > 0 ? 'with its stack' : '');
     return [
-      { name, target, schedule, status, problems, doubts: listDoubtKinds(volume), note: describeBackupState(volume) },
+      {
+        name,
+        target,
+        schedule,
+        status,
+        problems,
+        doubts: listDoubtKinds(volume),
+        note: describeBackupState(volume),
+        lastDefault: volume.secondary?.status.last_good_at ?? '',
+      },
     ];
   });
   const managerRows = targets.flatMap((target): BackupStateRow[] => {
@@ -74,8 +87,9 @@ export function toBackupStateRows(
   return [...volumeRows.sort((a, b) => compareNaturally(a.name, b.name)), ...managerRows];
 }
 
-function describeBackupState({ operation, in_use, policy, backup_status: status }: Volume): string {
-  if (operation) return `${operation.kind} runs`;
+function describeBackupState(volume: Volume): string {
+  const { operation, in_use, policy, backup_status: status } = volume;
+  if (operation && getBackupActivity(volume).kind !== 'idle') return `${operation.kind} runs`;
   if (!in_use) return 'unused';
   if (!policy.backup) return 'off';
   if (status.given_up !== '') return 'round given up';
@@ -144,6 +158,13 @@ export function renderBackupStates(states: readonly BackupStateRow[], format: st
     },
     { key: 'Upload', header: 'UPLOAD/DAY', value: ({ status }) => formatDailyUpload(status), extra: !hasUploads },
     {
+      key: 'LastDefault',
+      header: 'LAST DEFAULT BACKUP',
+      value: ({ lastDefault = '' }) => lastDefault,
+      cell: ({ lastDefault }) => (lastDefault ? formatAge(lastDefault, now) : ''),
+      extra: !states.some(({ lastDefault }) => lastDefault),
+    },
+    {
       key: 'Error',
       header: 'ERROR',
       value: ({ problems }) => problems.map(({ text }) => text).join('; '),
@@ -177,6 +198,7 @@ export function renderSnapshots(
   now: Millis,
 ): string {
   const hasSuspect = repositories.some(({ backups }) => backups.some(({ suspect }) => suspect));
+  const hasBothTargets = new Set(repositories.map(({ address }) => address.startsWith(BUILT_IN_TARGET))).size > 1;
   const columns: ListColumn<SnapshotRow>[] = [
     {
       key: 'Cluster',
@@ -203,7 +225,12 @@ export function renderSnapshots(
       value: ({ of: repository }) => repository.spans.map(({ from, until }) => `${from}/${until}`).join(','),
       extra: true,
     },
-    { key: 'Repository', header: 'REPOSITORY', value: ({ of: repository }) => repository.address, extra: true },
+    {
+      key: 'Repository',
+      header: 'REPOSITORY',
+      value: ({ of: repository }) => repository.address,
+      extra: !hasBothTargets,
+    },
   ];
   const rows = repositories
     .toSorted((a, b) => compareNaturally(a.address, b.address))

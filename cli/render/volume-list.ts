@@ -15,6 +15,7 @@ import { listVolumeNamesOnNode } from '../../model/service/local-volumes.js';
 import { formatTaskName } from '../../model/task/name.js';
 import { getRetentionDeadline } from '../../model/volume/anonymous.js';
 import { summarizeCopy, type CopySummary } from '../../model/volume/copy-status.js';
+import { selectNewestBackups } from '../../model/volume/secondary-backups.js';
 import { formatCloneVolumeName, listClonesWithData } from '../../model/volume/standby.js';
 import type { AnonymousVolume } from '../../proto/gen/swarm/v1/AnonymousVolume.js';
 import type { Node, Task, Volume } from '../../proto/types.js';
@@ -214,6 +215,7 @@ function summarizeRow({ copy, anonymous, isStandby, isMissing }: VolumeRow): Cop
 }
 
 function formatLastBackup(volume: Volume | undefined, now: Millis): string {
-  if (volume?.backup_status.last_good_at) return formatTimeAgo(volume.backup_status.last_good_at, now);
+  const time = volume && selectNewestBackups(volume).backup_status.last_good_at;
+  if (time) return formatTimeAgo(time, now);
   return volume?.policy.backup ? 'never' : '';
 }

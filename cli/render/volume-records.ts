@@ -38,7 +38,7 @@ export function renderVolumePretty(volume: Volume, names: NodeNameLookup, now: M
     ` ${formatNode(node_id)}:	${state} since ${since}${name && `, set aside as ${name}`}`;
   const formatSection = (title: string, lines: string[]): string[] => (lines.length > 0 ? [`${title}:`, ...lines] : []);
   const dailyUpload = computeDailyUpload(backup);
-  const caveat = findLatestBackupAge(volume)?.caveat;
+  const caveat = findLatestBackupAge({ ...volume, secondary: null })?.caveat;
   const lastFreeze = getLastFreeze(volume);
   return joinLines([
     '',

@@ -31,7 +31,6 @@ export const questionErrors = {
   DATABASE_PASSWORD: defineQuestion('change the variable anyway', 'Change the variable anyway?'),
   OPEN_DATABASE: defineQuestion('publish the port anyway', 'Publish the port anyway?'),
   APPEND_ONLY: defineQuestion('go on after that', 'Restart it with the append-only file?'),
-  RARER_BACKUPS: defineQuestion('go on with the rarer backups', 'Go on with the rarer backups?'),
 };
 
 export type QuestionCode = keyof typeof questionErrors;

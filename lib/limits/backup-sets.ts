@@ -14,6 +14,8 @@ export const backupSetLimits = {
   retired_repository_ms: 7 * 24 * 3600_000,
   /** How long default backups wait for a holder that is away, before they begin anew elsewhere. It may only reboot. */
   holder_patience_ms: 3 * 60_000,
+  /** How long a default set waits for a volume's own backup or restore test, before it goes on without that volume. */
+  own_backup_patience_ms: 2 * 60_000,
   /** A holder reads the sizes of its files within this time. */
   holder_answer_ms: 60_000,
   /** The nodes that are asked for their room when a repository needs a holder. */

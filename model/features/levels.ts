@@ -19,3 +19,5 @@ export const RAW_ERRORS_LEVEL = 25;
 export const REVISION_CONSENTS_LEVEL = 25;
 /** Nodes report the address on which a program of their host listens. */
 export const LISTENER_ADDRESSES_LEVEL = 25;
+/** From this level on, default backups go on beside a rarer `x-backup`. */
+export const SECONDARY_BACKUPS_LEVEL = 25;

@@ -14,6 +14,7 @@ import { findMembership, listMemberVolumes } from '../volume/membership.js';
 import { buildFirstSlotTask } from '../volume/policy.js';
 import { createNodeNameLookup } from '../volume/refs.js';
 import { getRestorableSpan } from '../volume/restorable.js';
+import { selectNewestBackups } from '../volume/secondary-backups.js';
 import type { HealthContext, HealthView } from './problem.js';
 
 /** Returns the worst first, and logs and caches last. A volume that is lost already is a problem, and is left out. */
@@ -23,7 +24,7 @@ export function listDataAtRisk({ view }: Pick<HealthContext, 'view'>): DataAtRis
   const isDisposable = ({ name, policy }: Volume): boolean => disposableNames.has(name) || policy.on_loss === 'empty';
   return [...view.volumes.values()]
     .filter((volume) => volume.in_use && hasTaskData(volume) && !volume.has_driver && !isTrueCopyLost(volume, view))
-    .map((volume) => assessVolume(volume, view))
+    .map((volume) => assessVolume(selectSurvivingBackups(volume, view), view))
     .sort(
       (a, b) =>
         Number(isDisposable(a.volume)) - Number(isDisposable(b.volume)) ||
@@ -67,6 +68,10 @@ interface VolumeAssessment {
   age?: BackupAge | undefined;
   place?: BackupPlace | 'lost host' | 'planned' | undefined;
 }
+
+/** A secondary backup on the volume's own host would be lost with it. */
+const selectSurvivingBackups = (volume: Volume, { nodes }: HealthView): Volume =>
+  selectNewestBackups(volume, { get: (id) => (id === volume.node_id ? undefined : nodes.get(id)) });
 
 function assessVolume(volume: Volume, view: HealthView): VolumeAssessment {
   if (isProtectedByPeers(volume, view)) return { volume, protection: 'peers', asOf: Infinity };

@@ -2,7 +2,9 @@
  * Finds the risks of `swarm status`: nothing has failed, but data, a secret or a right result is at stake until a user
  * acts. They cause no alert, and yet a swarm with a risk is not reported as well.
  */
+import { parseTime } from '../../lib/clock.js';
 import { formatCount } from '../../lib/format.js';
+import { limits } from '../../lib/limits.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { formatShortList } from '../../lib/short-list.js';
 import type { DataAtRisk } from '../../proto/gen/swarm/v1/DataAtRisk.js';
@@ -14,6 +16,7 @@ import { findOnlyManager, hasRecoveryKey, listWorkersWithCopy } from '../node/wo
 import { describeMissingBackups, listStackData } from '../stack/backup-coverage.js';
 import { ADD_STACK_BACKUP_ADVICE } from '../stack/backup.js';
 import { isInProject } from '../stack/folder-coverage.js';
+import { formatSuspectStackBackupAdvice } from '../stack/operation-text.js';
 import { isBuiltIn } from '../volume/built-in.js';
 import { isUnknownRepository } from '../volume/held.js';
 import { createNodeNameLookup } from '../volume/refs.js';
@@ -29,6 +32,7 @@ export function listRisks(
   return [
     ...describePlainTraffic(view.cluster(), [...view.nodes.values()]),
     ...describeUnprotectedData(view, specs, dataAtRisk),
+    ...describeSecondaryFailures(context),
     ...describeUnprotectedManager(view),
     ...describeUnknownBackups(view),
     ...describeNameConflicts(specs, {
@@ -37,6 +41,21 @@ export function listRisks(
     }),
   ];
 }
+
+/**
+ * The alerts about backups are left to the `x-backup`, so that none of these can hide one. A skip is no risk, since an
+ * `x-backup` is its cure.
+ */
+const describeSecondaryFailures = ({ view, now }: HealthContext): string[] =>
+  [...view.stackBackups.values()].flatMap(({ id, secondary }) => {
+    if (!secondary || secondary.status.last_turn === '') return [];
+    const { failure, suspect, last_good_at } = secondary.status;
+    const isLasting = now > parseTime(last_good_at || secondary.unsaved_since) + limits.default_backup_grace_ms;
+    if (failure !== '' && isLasting) return `the default backups of the stack ${id} fail: ${failure}`;
+    return suspect
+      ? `the last default backup of the stack ${id} is suspect. ${formatSuspectStackBackupAdvice(id)}`
+      : [];
+  });
 
 /** The workers' backups cannot be opened without the managers' state. A swarm without services has little to lose. */
 function describeUnprotectedManager(view: HealthView): string[] {
@@ -96,7 +115,9 @@ function describeUnprotectedData(
       : !services.some((name) => view.services.byName(name)?.spec.labels[STACK_LABEL]);
   const withoutPolicy = unprotected.filter(({ policy }) => !policy.backup);
   const unstarted = unprotected.filter(({ policy }) => policy.backup && !isBuiltIn(policy.backup));
-  const besideData = listVolumes(({ backup_place }) => backup_place === 'same host');
+  const besideData = listVolumes(({ backup_place }) => backup_place === 'same host').filter(
+    ({ secondary, backup_status }) => !secondary || backup_status.last_good_at !== '',
+  );
   return [
     ...describeSkips(listVolumes(({ protection }) => protection === 'none' || protection === 'backup')),
     ...describeCount(

@@ -23,6 +23,7 @@ const REMOVED_CODES: ReadonlySet<string> = new Set([
   'DUMP_PIPE',
   'LOST_PATH',
   'PORT_TAKEOVER',
+  'RARER_BACKUPS',
   'SECOND_SERVER',
   'SSH_PORT',
   'UNLISTED_CERTIFICATES',

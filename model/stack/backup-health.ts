@@ -21,17 +21,18 @@ import { findStackBackupPolicy } from './backup.js';
  * also not overdue during a restore. `id` is the stack's name.
  */
 export function listStackBackupProblems(
-  { id, created_at, unsaved_since, status, operation, history, partial_set: partial }: StackBackup,
+  record: StackBackup,
   services: readonly Service[],
   now: Millis,
   cluster: Cluster | undefined,
 ): BackupProblem[] {
+  const { id, created_at, unsaved_since, status, history, partial_set: partial } = record;
   const policy = findStackBackupPolicy(services, cluster);
   if (!policy) return [];
   // A skip is a risk, or a problem of its volume.
   if (isBuiltIn(policy) && (status.skip || status.last_turn === '')) return [];
   const stack = shellQuote(id);
-  const activity = getBackupActivity({ operation });
+  const activity = getBackupActivity(record);
   const isScheduleActive = activity.kind !== 'blocked' && !services.every(({ stopped }) => stopped);
   const timing = { schedule: isScheduleActive ? policy.schedule : '', activity };
   // A partial set is a problem of its own, and shows that the schedule is kept.

@@ -1,5 +1,5 @@
 /**
- * Decides how a stack is backed up: by the top-level `x-backup` of its file, or else by default. Either schedules
+ * Decides how a stack is backed up: by the top-level `x-backup` of its file, by default, or both. Either schedules
  * "backup sets": backups of the whole stack as of one point in time. The backup tool restic stores them in
  * repositories at a backup target. A policy is the stored form of backup settings. Pure.
  */
@@ -19,6 +19,7 @@ import { BACKUP_EXCLUDE_LABEL, COPY_LABEL, STACK_LABEL } from '../labels.js';
 import { isTargetListed } from '../service/label-settings.js';
 import { isCacheVolume } from '../volume/anonymous.js';
 import { BUILT_IN_TARGET } from '../volume/built-in.js';
+import { isFrequentSchedule } from '../volume/frequent-schedule.js';
 import type { BackupMethodName } from '../volume/methods/method.js';
 import { buildDefaultRetention } from '../volume/retention.js';
 
@@ -51,13 +52,36 @@ export function findStackBackupPolicy(
   cluster: Cluster | undefined,
 ): StackBackupPolicy | undefined {
   const all = [...services];
-  const hasDefault = makesDefaultBackups(cluster) && all.every(({ spec }) => wantsDefaultBackups(spec));
-  return findWrittenBackupPolicy(all) ?? (all[0] && hasDefault ? buildDefaultPolicy(all[0].spec, []) : undefined);
+  return findWrittenBackupPolicy(all) ?? findDefaultBackupPolicy(all, cluster);
 }
 
+/** Returns the policy of the stack's default backups. They go on beside an `x-backup` that is rarer than they are. */
+export function findDefaultBackupPolicy(
+  services: Iterable<Service>,
+  cluster: Cluster | undefined,
+): StackBackupPolicy | undefined {
+  const all = [...services];
+  const isWanted = makesDefaultBackups(cluster) && all.every(({ spec }) => wantsDefaultBackups(spec));
+  const isReplaced = isFrequentSchedule(findWrittenBackupPolicy(all)?.schedule ?? '');
+  return all[0] && isWanted && !isReplaced ? buildDefaultPolicy(all[0].spec, []) : undefined;
+}
+
+/** Whether a volume's own `x-backup` loses no more than default backups would. PostgreSQL's WAL is archived all the time. */
+export const replacesDefaultBackups = ({ method, schedule }: BackupPolicy): boolean =>
+  method === 'postgres' || isFrequentSchedule(schedule);
+
+/** Returns the sources of the service's mounts that have opted out of default backups, or are labeled as caches. */
+export const listUnwantedSources = (spec: ServiceSpec): string[] => [
+  ...(spec.stack_backup?.excluded ?? spec.backup_opt_out?.sources ?? []),
+  ...listExcludedSources(spec),
+  ...spec.task_template.container_spec.mounts.flatMap(({ source, target }) =>
+    isCacheVolume(spec, target) ? source : [],
+  ),
+];
+
 /**
- * Like `findStackBackupPolicy`, as far as one service can tell, and with its excluded mounts. Default backups leave out
- * what has opted out, what has its own target, and what is labeled as a cache.
+ * Like `findStackBackupPolicy`, as far as one service can tell, and with its excluded mounts. Secondary backups do not
+ * count, so the default policy also excludes what has its own target.
  */
 export const resolveStackBackup = (spec: ServiceSpec, cluster: Cluster | undefined): StackBackupPolicy | undefined =>
   makesDefaultBackups(cluster) ? findWantedBackupPolicy(spec) : findSpecBackupPolicy(spec);
@@ -70,13 +94,8 @@ function findSpecBackupPolicy(spec: ServiceSpec): StackBackupPolicy | undefined 
 /** The same for a swarm that makes default backups. */
 export function findWantedBackupPolicy(spec: ServiceSpec): StackBackupPolicy | undefined {
   if (spec.stack_backup || !wantsDefaultBackups(spec)) return findSpecBackupPolicy(spec);
-  const caches = spec.task_template.container_spec.mounts.filter(({ target }) => isCacheVolume(spec, target));
-  const own = spec.volumes.filter(({ backup }) => backup);
-  return buildDefaultPolicy(spec, [
-    ...(spec.backup_opt_out?.sources ?? []),
-    ...listExcludedSources(spec),
-    ...[...caches, ...own].map(({ source }) => source),
-  ]);
+  const own = spec.volumes.flatMap(({ source, backup }) => (backup ? source : []));
+  return buildDefaultPolicy(spec, [...listUnwantedSources(spec), ...own]);
 }
 
 /** Returns why a stack has no policy, and how it gets one. */

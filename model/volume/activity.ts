@@ -66,6 +66,11 @@ export function getVolumeActivity({ operation, standby }: Volume, view: StackBac
 export const isDefaultBackup = ({ kind, automatic, set }: StackOperation): boolean =>
   kind === 'backup' && automatic && isBuiltIn(set);
 
+/** Whether the operation backs up its volume for a set in the built-in target. */
+export const isPartOfBuiltInSet = ({ kind, stack, backup }: VolumeOperation): boolean =>
+  kind === 'backup' && stack !== '' && isBuiltIn(backup);
+export const isInBuiltInSet = ({ operation }: Volume): boolean => operation !== null && isPartOfBuiltInSet(operation);
+
 export function getStackActivity(record: StackBackup | undefined): DataActivity | undefined {
   if (!record?.operation) return undefined;
   const { kind, phase } = record.operation;
@@ -118,13 +123,10 @@ export const involvesNode = ({ node_id, operation }: Volume, nodeId: string): bo
 /** `blocked`: another operation, such as a restore test, keeps a backup from starting. */
 export type BackupActivity = { kind: 'idle' | 'blocked' } | { kind: 'running'; since: Millis };
 
-/** For the record of a volume or of a stack. */
-export function getBackupActivity({
-  operation,
-}: {
-  operation: { kind: string; requested_at: string } | null;
-}): BackupActivity {
-  if (!operation) return { kind: 'idle' };
+/** For the record of a volume or of a stack. A secondary backup neither is the one that is due, nor delays that. */
+export function getBackupActivity({ operation, secondary }: Volume | StackBackup): BackupActivity {
+  if (!operation || (secondary && ('set' in operation ? isDefaultBackup(operation) : isPartOfBuiltInSet(operation))))
+    return { kind: 'idle' };
   return operation.kind === 'backup'
     ? { kind: 'running', since: parseTime(operation.requested_at) }
     : { kind: 'blocked' };

@@ -9,6 +9,7 @@ import type { Volume } from '../../proto/types.js';
 import { formatRecordName } from './host-folder.js';
 import { findJointBackup, type VolumeRecordLookup } from './joint-backup.js';
 import { getRestorableSpan } from './restorable.js';
+import { selectNewestBackups, type NodeLookup } from './secondary-backups.js';
 import { truncateToSecond } from './spans.js';
 
 export interface BackupAge {
@@ -34,7 +35,11 @@ export function computeBackupAge(volumes: readonly Volume[], takenAt: Millis): B
  * Returns the age of the backup that a recovery of the volume would restore, or undefined if it has none. With `view`,
  * that of an automatic restore, which may go back further to match the other volumes of the task.
  */
-export function findLatestBackupAge(volume: Volume, view?: VolumeRecordLookup): BackupAge | undefined {
+export function findLatestBackupAge(
+  record: Volume,
+  view?: VolumeRecordLookup & { nodes: NodeLookup },
+): BackupAge | undefined {
+  const volume = selectNewestBackups(record, view?.nodes);
   const time = findLatestBackupTime(volume);
   if (time === undefined) return undefined;
   const joint = view && findJointBackup(volume, view);
@@ -68,7 +73,7 @@ export function listBackupAgeWarnings(volume: Volume, time: string): string[] {
 export function describeAutomaticRestore(volume: Volume): string | undefined {
   const { automatic_restore: restore } = volume.backup_status;
   if (!restore) return undefined;
-  const { takenAt, caveat } = computeBackupAge([volume], parseTime(restore.backup_at));
+  const { takenAt, caveat } = computeBackupAge([selectNewestBackups(volume)], parseTime(restore.backup_at));
   const age = formatSpan(Math.max(0, parseTime(restore.lost_at) - takenAt));
   return [
     `The restored backup is from ${truncateToSecond(formatRfc3339(takenAt))}, and was ${age} old at the loss`,

@@ -10,6 +10,7 @@
 import { makeStandbyStatus, makeVolumeCopy } from '../../proto/blank.js';
 import type { VolumeCopyInput } from '../../proto/gen/swarm/v1/VolumeCopy.js';
 import type { Volume, VolumeCopy } from '../../proto/types.js';
+import { hasAnyGoodBackup } from './secondary-backups.js';
 import { listClones, formatCloneVolumeName, listClonesWithData } from './standby.js';
 
 /** Returns the non-true copy on the node that has the volume's own name, which a task on that node would mount. */
@@ -208,7 +209,7 @@ export const withFilledCopy = (volume: Volume, change: TrueCopyChange): Volume =
 export function withoutTrueCopy(volume: Volume, now: string): Volume {
   // `creator` is the stack that owns the volume's name. When no copy and no backup is left, the name is free for any
   // stack.
-  const creator = volume.copies.length > 0 || volume.backup_status.last_good_at !== '' ? volume.creator : '';
+  const creator = volume.copies.length > 0 || hasAnyGoodBackup(volume) ? volume.creator : '';
   return withTrueCopy({ ...volume, has_data: false, creator }, { nodeId: '', oldCopy: markStale(now), now });
 }
 

@@ -14,7 +14,6 @@ import type { Cluster, CopySuccessor, Node, Service, Volume, VolumeCopy } from '
 import { findObstacle, type AdvisedCommand, type TrialContext } from '../advice/trials.js';
 import { formatNodeArgument } from '../node/name.js';
 import { describeAutomaticRestore } from './backup-age.js';
-import { isBackupReachable } from './built-in.js';
 import { findCopyOnNode, isReturnedTrueCopy, hasSplitCopy, mayLackData } from './copies.js';
 import {
   countSurvivingMembers,
@@ -36,6 +35,7 @@ import {
   type DataStoreMembership,
 } from './membership.js';
 import { createNodeNameLookup, formatVolumeRef } from './refs.js';
+import { selectNewestBackups, canReadBackup } from './secondary-backups.js';
 import { truncateToSecond } from './spans.js';
 import { isClone } from './standby.js';
 import { awaitsSuccessor, listReplacedCopies } from './successors.js';
@@ -442,7 +442,7 @@ class VolumeAdviceFormatter {
       );
     const isSetWhole = membership.members
       .flatMap((member) => listMemberVolumes(member, view.volumes))
-      .every(({ backup_status }) => isBackupReachable(backup_status, view.nodes));
+      .every((each) => canReadBackup(each, view.nodes));
     if (hasBackup(volume, view)) return createStep(describeWholeRestore(volume, membership, isSetWhole), 'some');
     const lastResort = this.#tryEmptyStart(
       countSurvivingMembers(membership, volume, view) > 0
@@ -463,7 +463,7 @@ class VolumeAdviceFormatter {
   #tryFallback(fallback: VolumeFallback, { alone = false } = {}): RecoveryOption {
     const [volumeId, age] = [this.#volume.id, this.#describeFallbackAge(fallback)];
     if (fallback.kind === 'backup') {
-      const { suspect, last_snapshot } = this.#volume.backup_status;
+      const { suspect, last_snapshot } = selectNewestBackups(this.#volume, this.#view.nodes).backup_status;
       const flags = `${alone ? '--alone ' : ''}${suspect ? `--snapshot ${last_snapshot} ` : ''}`;
       return this.#tryOption('a restore', {
         text: `restore ${age} with "swarm volume restore ${flags}${this.#ref}"`,

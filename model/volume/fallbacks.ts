@@ -12,6 +12,7 @@ import { isBackupReachable } from './built-in.js';
 import { isForkedCopy, isReturnedTrueCopy } from './copies.js';
 import type { VolumeRecordLookup } from './joint-backup.js';
 import { listMemberVolumes, type DataStoreMembership } from './membership.js';
+import { selectNewestBackups } from './secondary-backups.js';
 import { isClone } from './standby.js';
 import { isNamedSuccessor } from './successors.js';
 
@@ -129,14 +130,17 @@ export function findStandbyFallback(volume: Volume): (VolumeFallback & { nodeId:
 }
 
 /** Returns the nodes that are down, and without which the volume's last backup cannot be read. */
-export const listAwaitedHolders = ({ backup_status: status, node_id }: Volume, { nodes }: NodeView): string[] =>
-  isBackupReachable(status, nodes) ? [] : status.holder_ids.filter((id) => id !== node_id && nodes.get(id));
+export function listAwaitedHolders(volume: Volume, { nodes }: NodeView): string[] {
+  const { backup_status: status, node_id } = selectNewestBackups(volume, nodes);
+  return isBackupReachable(status, nodes) ? [] : status.holder_ids.filter((id) => id !== node_id && nodes.get(id));
+}
 
 /** Returns the nodes on which recovered managers have yet to look for backups. One that is down cannot be asked. */
 export const listUnsearchedNodes = (view: NodeView & { cluster(): Cluster | undefined }): string[] =>
   (view.cluster()?.unsearched_nodes ?? []).filter((id) => (view.nodes.get(id)?.status.state ?? 'down') !== 'down');
 
-function findBackupFallback(volume: Volume, view: NodeView & VolumeRecordLookup): VolumeFallback | undefined {
+function findBackupFallback(record: Volume, view: NodeView & VolumeRecordLookup): VolumeFallback | undefined {
+  const volume = selectNewestBackups(record, view.nodes);
   const age = isBackupReachable(volume.backup_status, view.nodes) ? findLatestBackupAge(volume, view) : undefined;
   return age && { kind: 'backup', asOf: age.savedUntil, age };
 }

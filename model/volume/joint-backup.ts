@@ -6,6 +6,7 @@ import { parseTime, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import type { Volume, VolumeOperation } from '../../proto/types.js';
 import { findCopyOnNode } from './copies.js';
+import { selectBackupsInTarget } from './secondary-backups.js';
 
 export interface VolumeRecordLookup {
   volumes: { get(id: string): Volume | undefined };
@@ -34,7 +35,8 @@ export function findJointBackup(volume: Volume, view: VolumeRecordLookup): Joint
   if (policy.on_loss !== 'restore' || status.restored || status.archive || !last) return undefined;
   const companions = last.volumes
     .flatMap((id) => view.volumes.get(id) ?? [])
-    .filter((other) => isCompanion(volume, other));
+    .filter((other) => isCompanion(volume, other))
+    .map((other) => selectBackupsInTarget(other, last.backup));
   if (companions.length === 0) return undefined;
   const lastGoodIds = companions.map((other) => other.history.findLast(isGoodBackup)?.id);
   const operation = history.find((each) => isGoodBackup(each) && lastGoodIds.includes(each.id));

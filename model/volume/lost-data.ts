@@ -5,7 +5,7 @@
 import { MINUTE, parseTime, type Millis } from '../../lib/clock.js';
 import { formatCount } from '../../lib/format.js';
 import { shellQuote } from '../../lib/shell-quote.js';
-import type { Service, ServiceRevision, StackBackup, Task, Volume } from '../../proto/types.js';
+import type { BackupStatus, Service, ServiceRevision, StackBackup, Task, Volume } from '../../proto/types.js';
 import {
   holdsConvertibleData,
   isStatelessClient,
@@ -19,12 +19,14 @@ import { isMigration } from '../service/migration.js';
 import { mayStillWrite } from '../task/writing.js';
 import { isBeingRestored, isPromoting } from './activity.js';
 import { computeBackupAge, describeLostWrites, findLatestBackupAge, type BackupAge } from './backup-age.js';
-import { isBackupReachable } from './built-in.js';
+import { isBackupReachable, BUILT_IN_TARGET } from './built-in.js';
 import type { DoubtView } from './doubts.js';
 import { hasSurvivingMajority, listFallbacks } from './fallbacks.js';
 import { findRecordLabel, formatRecordName } from './host-folder.js';
 import { awaitsFolderOfVolumeNode } from './lost-folders.js';
 import { findMembership, getDataStoreName } from './membership.js';
+import { hasCurrentArchive } from './restorable.js';
+import { isInSecondarySet, selectBackupsInTarget, selectNewestBackups } from './secondary-backups.js';
 
 export interface LostDataView extends DoubtView {
   volumes: DoubtView['volumes'] & KeptVolumeView['volumes'] & { values(): Iterable<Volume> };
@@ -75,12 +77,13 @@ export function planLostData(nodeIds: readonly string[], view: LostDataView, now
     if (isBeingRestored(volume) || isPromoting(volume) || awaitsFolderOfVolumeNode(volume, view)) return [];
     const lostSpan = findLastWriteTime(volume, view, now) - best.age.savedUntil;
     // The leader asks holders for later backups, but no target.
-    const isUpperBound = volume.backup_status.holder_ids.length === 0 && predatesRecovery(volume, view);
+    const newest = selectNewestBackups(volume, view.nodes);
+    const isUpperBound = newest.backup_status.holder_ids.length === 0 && predatesRecovery(newest, view);
     return [{ volume, age: best.age, lostSpan, isUpperBound }];
   });
-  const stacks = [...new Set(candidates.flatMap(({ volume }) => volume.stacks))].flatMap(
-    (stack) => planWholeRestore(stack, candidates, view, now) ?? [],
-  );
+  const stacks = [
+    ...new Set(candidates.flatMap(({ volume }) => [...volume.stacks, ...(volume.secondary?.stacks ?? [])])),
+  ].flatMap((stack) => planWholeRestore(stack, candidates, view, now) ?? []);
   const withStacks = stacks.flatMap(({ lostVolumes }) => lostVolumes);
   const volumes = candidates.filter(
     ({ volume }) => !withStacks.includes(volume) && !findMembership(volume, view.services),
@@ -112,17 +115,40 @@ function planWholeRestore(
   view: LostDataView,
   now: Millis,
 ): LostStack | undefined {
-  const status = view.stackBackups.get(stack)?.status;
-  if (!status || status.last_good_at === '' || !isBackupReachable(status, view.nodes)) return undefined;
+  const record = view.stackBackups.get(stack);
+  // The newest set first.
+  const [plan] = [record?.status, record?.secondary?.status]
+    .flatMap((status) => (status?.last_good_at && isBackupReachable(status, view.nodes) ? status : []))
+    .sort((a, b) => parseTime(b.last_good_at) - parseTime(a.last_good_at))
+    .flatMap((status) => planSetRestore({ stack, status }, candidates, view, now) ?? []);
+  return plan;
+}
+
+/** `status` names the set. */
+function planSetRestore(
+  { stack, status }: { stack: string; status: BackupStatus },
+  candidates: readonly LostVolume[],
+  view: LostDataView,
+  now: Millis,
+): LostStack | undefined {
   const takenAt = parseTime(status.last_good_at);
-  const lost = candidates.filter(({ volume }) => volume.stacks.includes(stack));
+  const isInSet = (volume: Volume): boolean =>
+    volume.stacks.includes(stack) || isInSecondarySet(volume, status.last_snapshot);
+  const lost = candidates.filter(({ volume }) => isInSet(volume));
   // An older set would cost more than it mends. A volume's own time is when its part of the set began.
   const isSetAsNew = lost.every(({ age }) => age.takenAt < takenAt + MINUTE);
   const [reason] = lost.flatMap(
     ({ volume, age }) =>
       explainLostMajority(volume, view) ?? (isSetAsNew ? findLaterConversion(volume, age, view) : undefined) ?? [],
   );
-  const volumes = [...view.volumes.values()].filter(({ stacks, has_data }) => has_data && stacks.includes(stack));
+  const members = [...view.volumes.values()].filter((volume) => volume.has_data && isInSet(volume));
+  const isSecondary = status === view.stackBackups.get(stack)?.secondary?.status;
+  // A secondary set has a database by its WAL archive.
+  const isLeftOut = (volume: Volume): boolean =>
+    !isInSecondarySet(volume, status.last_snapshot) && !hasCurrentArchive(volume);
+  if (isSecondary && members.some(isLeftOut)) return undefined;
+  const target = status.holder_ids.length > 0 ? BUILT_IN_TARGET : '';
+  const volumes = members.map((volume) => selectBackupsInTarget(volume, { target }));
   // An earlier backup on a former holder is no part of the set.
   const isBeforeSet = ({ holder_ids, last_good_at }: Volume['backup_status']): boolean =>
     holder_ids.length > 0 && parseTime(last_good_at) < takenAt - MINUTE;

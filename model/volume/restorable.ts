@@ -3,7 +3,7 @@
  * record.
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
-import type { BackupStatus } from '../../proto/types.js';
+import type { BackupStatus, Volume } from '../../proto/types.js';
 import { pickLaterTime, type RestorableSpan } from './spans.js';
 
 /**
@@ -16,6 +16,10 @@ export function getRestorableSpan({ archive }: BackupStatus): RestorableSpan | u
   const { restorable_from: from, stored_until: stored } = archive;
   return { from, until: pickLaterTime(from, stored) };
 }
+
+/** Whether the archive can restore the volume's present data, and still gets its WAL. */
+export const hasCurrentArchive = ({ backup_status: status, generation }: Volume): boolean =>
+  getRestorableSpan(status) !== undefined && status.archive?.failure === '' && status.archive.generation === generation;
 
 /** Returns how far the WAL archive lags behind the database. Returns undefined if there is no restorable archive. */
 export function computeArchiveLag(status: BackupStatus, now: Millis): Millis | undefined {

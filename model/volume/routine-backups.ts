@@ -6,7 +6,7 @@ import { HOUR, parseTime } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import type { StackOperation, VolumeOperation } from '../../proto/types.js';
 
-type PastOperation = Pick<
+export type PastOperation = Pick<
   VolumeOperation | StackOperation,
   'id' | 'kind' | 'state' | 'automatic' | 'suspect' | 'requested_at'
 >;

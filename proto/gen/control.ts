@@ -436,6 +436,8 @@ import type { SeLinuxContextInput as _swarm_v1_SeLinuxContextInput, SeLinuxConte
 import type { SearchLogsRequestInput as _swarm_v1_SearchLogsRequestInput, SearchLogsRequest as _swarm_v1_SearchLogsRequest } from './swarm/v1/SearchLogsRequest.js';
 import type { SearchLogsResponseInput as _swarm_v1_SearchLogsResponseInput, SearchLogsResponse as _swarm_v1_SearchLogsResponse } from './swarm/v1/SearchLogsResponse.js';
 import type { SeccompInput as _swarm_v1_SeccompInput, Seccomp as _swarm_v1_Seccomp } from './swarm/v1/Seccomp.js';
+import type { SecondaryBackupsInput as _swarm_v1_SecondaryBackupsInput, SecondaryBackups as _swarm_v1_SecondaryBackups } from './swarm/v1/SecondaryBackups.js';
+import type { SecondarySetsInput as _swarm_v1_SecondarySetsInput, SecondarySets as _swarm_v1_SecondarySets } from './swarm/v1/SecondarySets.js';
 import type { SecretInput as _swarm_v1_SecretInput, Secret as _swarm_v1_Secret } from './swarm/v1/Secret.js';
 import type { SecretReferenceInput as _swarm_v1_SecretReferenceInput, SecretReference as _swarm_v1_SecretReference } from './swarm/v1/SecretReference.js';
 import type { SecretSpecInput as _swarm_v1_SecretSpecInput, SecretSpec as _swarm_v1_SecretSpec } from './swarm/v1/SecretSpec.js';
@@ -1015,6 +1017,8 @@ export interface ProtoGrpcType {
       SearchLogsRequest: MessageTypeDefinition<_swarm_v1_SearchLogsRequestInput, _swarm_v1_SearchLogsRequest>
       SearchLogsResponse: MessageTypeDefinition<_swarm_v1_SearchLogsResponseInput, _swarm_v1_SearchLogsResponse>
       Seccomp: MessageTypeDefinition<_swarm_v1_SeccompInput, _swarm_v1_Seccomp>
+      SecondaryBackups: MessageTypeDefinition<_swarm_v1_SecondaryBackupsInput, _swarm_v1_SecondaryBackups>
+      SecondarySets: MessageTypeDefinition<_swarm_v1_SecondarySetsInput, _swarm_v1_SecondarySets>
       Secret: MessageTypeDefinition<_swarm_v1_SecretInput, _swarm_v1_Secret>
       SecretReference: MessageTypeDefinition<_swarm_v1_SecretReferenceInput, _swarm_v1_SecretReference>
       SecretSpec: MessageTypeDefinition<_swarm_v1_SecretSpecInput, _swarm_v1_SecretSpec>

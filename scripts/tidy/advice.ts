@@ -20,7 +20,6 @@ const SWARM_ONLY_KEYS: Readonly<Record<string, readonly string[]>> = {
     'lib/errors/releases.ts',
     'manager/data/backups/',
     'manager/rules/validate/volumes.ts',
-    'manager/services/questions/rarer-backups.ts',
     'model/volume/methods/',
     'model/volume/policy.ts',
     'model/volume/standby-requirements.ts',

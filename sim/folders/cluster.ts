@@ -106,7 +106,12 @@ export class FolderCluster extends VolumeStore {
     }
     const cluster = must(this.view.cluster(), 'the cluster');
     await this.write(
-      { action: 'update', kind: 'cluster', object: { ...cluster, spec: { ...cluster.spec, on_loss: 'wait' } } },
+      // These nodes hold no repositories.
+      {
+        action: 'update',
+        kind: 'cluster',
+        object: { ...cluster, spec: { ...cluster.spec, on_loss: 'wait', default_backups_off: true } },
+      },
       {
         action: 'create',
         kind: 'backup_target',

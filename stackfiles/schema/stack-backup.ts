@@ -32,7 +32,7 @@ export type StackBackupConfig = NonNullable<ReturnType<typeof policyKeys>>;
 export const stackBackupField: FieldForm = {
   form: either(policyKeys.form, anything),
   description:
-    'Backs up the whole stack to a target: its volumes, project folders, services, secrets and built images. Without it, the stack gets default backups on the nodes, and with `false` none. With a YAML anchor, or with another method than `freeze`, it is only a template for volumes.',
+    'Backs up the whole stack to a target: its volumes, project folders, services, secrets and built images. Default backups on the nodes go on beside it, unless it is as frequent as they are. With `false`, the stack gets none. With a YAML anchor, or with another method than `freeze`, it is only a template for volumes.',
 };
 
 export const stackBackup: ReadFunction<StackBackupConfig> = (node, context) => {

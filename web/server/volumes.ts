@@ -4,7 +4,7 @@
  * a live query is repeated at the given intervals.
  */
 import * as v from 'valibot';
-import { formatRfc3339, nanosToMillis } from '../../lib/clock.js';
+import { formatRfc3339, nanosToMillis, parseTime } from '../../lib/clock.js';
 import { BACKUP_CAVEATS } from '../../lib/data-at-risk-text.js';
 import { compareNaturally } from '../../lib/human.js';
 import { getNodeName } from '../../model/node/name.js';
@@ -23,6 +23,7 @@ import {
 import { summarizeCopy } from '../../model/volume/copy-status.js';
 import { getRestorableSpan } from '../../model/volume/restorable.js';
 import { computeNextTestTime } from '../../model/volume/restore-tests.js';
+import { selectNewestBackups } from '../../model/volume/secondary-backups.js';
 import { roundUpToSecond, type RestorableSpan } from '../../model/volume/spans.js';
 import { formatRetention } from '../../model/volume/policy.js';
 import { formatVolumeRef } from '../../model/volume/refs.js';
@@ -78,6 +79,7 @@ export const volumeHandlers: CallHandlerMap<VolumeCalls> = {
         .flatMap(({ backups }) =>
           backups.map(({ id, time, kind, bytes, node, suspect }) => ({ id, time, kind, bytes, node, suspect })),
         )
+        .sort((a, b) => parseTime(a.time) - parseTime(b.time))
         .reverse(),
       spans: repositories.flatMap(({ spans }) => spans.map(roundRestorableRange)).reverse(),
       errors: repositories.flatMap(({ err }) => err || []),
@@ -120,7 +122,7 @@ function createSummarizer(allVolumes: readonly Volume[], state: MirrorState) {
       })),
       operation: volume.operation && toOperationSummary(volume.operation),
       hasBackups: volume.policy.backup !== null,
-      lastBackupAt: volume.backup_status.last_good_at,
+      lastBackupAt: selectNewestBackups(volume).backup_status.last_good_at,
     };
   };
   return { tasksOf: listTasks, summaryOf: toSummary };
@@ -183,7 +185,7 @@ async function fetchVolumeDetail(ref: string, context: WebUiCallContext): Promis
   const { policy, backup_status: status } = volume;
   const { backup } = policy;
   const span = getRestorableSpan(status);
-  const caveat = findLatestBackupAge(volume)?.caveat;
+  const caveat = findLatestBackupAge({ ...volume, secondary: null })?.caveat;
   const nextBackupAt =
     backup?.schedule && volume.in_use ? computeNextScheduledTime(backup.schedule, clock.now()) : Infinity;
   return {

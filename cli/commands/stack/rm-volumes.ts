@@ -15,6 +15,7 @@ import {
 } from '../../../model/stack/own-volumes.js';
 import { formatRecordName } from '../../../model/volume/host-folder.js';
 import { formatExactVolumeRef } from '../../../model/volume/names.js';
+import { hasAnyGoodBackup } from '../../../model/volume/secondary-backups.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import { fetchClusterObjects } from '../../../client/stack/make-plan.js';
 import type { App } from '../../app.js';
@@ -99,7 +100,7 @@ export async function removeVolumeCopies(app: App, copies: readonly RemovedCopy[
 async function giveUpLostData(app: App, lost: readonly VolumeLocation[]): Promise<ExitCode> {
   const volumes = (lost.length > 0 ? await listVolumes(app) : [])
     .filter((volume) => lost.some(({ nodeId, name }) => nodeId === volume.node_id && name === volume.name))
-    .filter(({ has_driver, backup_status }) => !has_driver && backup_status.last_good_at === '');
+    .filter((record) => !record.has_driver && !hasAnyGoodBackup(record));
   return runForEach(app, volumes, async (volume) => {
     app.io.out(`Giving up the data of volume ${formatRecordName(volume)}, whose node was removed\n`);
     await app.cluster.useVolume({ ref: formatExactVolumeRef(volume), force: true });

@@ -8,6 +8,7 @@ import { formatCount } from '../../../lib/format.js';
 import { limits } from '../../../lib/limits.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { formatRecordName } from '../../../model/volume/host-folder.js';
+import { selectDefaultBackups } from '../../../model/volume/secondary-backups.js';
 import type { Service } from '../../../proto/types.js';
 import { fetchStackHistory } from '../../../client/history.js';
 import { listStackObjects, removeStackObjects, type StackObjects } from '../../../client/stack/remove.js';
@@ -141,9 +142,9 @@ async function purgeStack(
 /** Says what happens to the default backups of the volumes that are about to be deleted. */
 async function describeRemainingBackups(app: App, stack: string, volumeNames: readonly string[]): Promise<string[]> {
   const volumes = volumeNames.length > 0 ? await listVolumes(app) : [];
-  const held = volumes.filter(
-    ({ name, backup_status }) => volumeNames.includes(name) && backup_status.holder_ids.length > 0,
-  );
+  const held = volumes
+    .map(selectDefaultBackups)
+    .filter(({ name, backup_status }) => volumeNames.includes(name) && backup_status.holder_ids.length > 0);
   if (held.length === 0) return [];
   const names = formatShortList([...new Set(held.map(formatRecordName))]);
   return [

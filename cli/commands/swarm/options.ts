@@ -232,7 +232,7 @@ export const defineClusterFlags = (autolockHelp: string): readonly FlagDefinitio
       spec.on_loss = word;
     },
   ),
-  boolFlag('--default-backups', 'Back up the stacks without x-backup to the nodes (default true)', (spec, value) => {
+  boolFlag('--default-backups', 'Back up the stacks to the nodes every 15 minutes (default true)', (spec, value) => {
     spec.default_backups_off = !value;
   }),
   textFlag(

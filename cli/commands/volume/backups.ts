@@ -86,7 +86,8 @@ async function showStoredBackups(app: App, options: Required<Options> & { ref: s
    * Whether the list shows the backups of one volume from one repository, so that no column needs to say where each
    * backup comes from.
    */
-  const hasSingleOrigin = ref !== '' && target + cluster_id === '' && repositories.length === 1;
+  const hasSingleOrigin =
+    ref !== '' && target + cluster_id === '' && new Set(repositories.map(({ volume_id }) => volume_id)).size === 1;
   app.io.out(toRawOutput(renderSnapshots(repositories, { format, withOrigin: !hasSingleOrigin }, app.io.clock.now())));
   if (format === '') app.io.out(joinLines(formatRestorableSpans(repositories, !hasSingleOrigin)));
   const unreadable = repositories.filter(({ err }) => err !== '');

@@ -86,13 +86,13 @@ test('a slot keeps what its tasks write to anonymous volumes', async (t) => {
   await chapter('a backup of the stack, a move, and a restore', async () => {
     await new Vault(t).addTo(cluster);
     const more = { 'x-backup': { to: 'vault', schedule: '0 3 29 2 *' } };
-    await deploy(2, { more, flags: ['--accept', 'rarer-backups'] });
+    await deploy(2, { more });
     await assertKeptAfter(() => cluster.swarm('stack', 'backup', 'notes'));
     const other = hostOf(cluster, getTask()) === 'h1' ? 'h2' : 'h1';
     await assertKeptAfter(() => cluster.swarm('volume', 'move', name, other));
     assert.equal(hostOf(cluster, getTask()), other);
     await run('echo spoiled >/data/note');
-    await assertKeptAfter(() => cluster.swarm('stack', 'restore', '--yes', 'notes'));
+    await assertKeptAfter(() => cluster.swarm('stack', 'restore', '--yes', '--target', 'vault', 'notes'));
   });
 
   await chapter('Redis is a cache, unless it has an append-only file', async () => {

@@ -35,7 +35,7 @@ test('RabbitMQ without a hostname keeps a durable message', async (t) => {
   const { lab } = cluster;
   const [write, chapter] = [folder(t), chapters(t)];
   for (const image of images) await loadImage(lab, image);
-  await new Vault(t).addTo(cluster);
+  await new Vault(t).addAsOnlyTarget(cluster);
 
   const deploy = (): Promise<string> =>
     cluster.swarm('stack', 'deploy', '--resolve-image', 'never', '-c', write('mq.yml', JSON.stringify(STACK)), 'shop');

@@ -13,6 +13,8 @@ const PROMISE = /(minute|minutes|seconds) of writes \(backup on another disk\): 
 const ON_MANAGER = { placement: { constraints: ['node.hostname==h1'] }, update_config: { monitor: '1ms' } };
 
 const defineRedis = (method: string, ...flags: string[]): object => ({
+  // A default backup must not become the last one.
+  'x-backup': false,
   services: {
     redis: {
       image: 'redis:7',

@@ -142,6 +142,7 @@ test('volume backups: PostgreSQL under writes survives broken runs, and the loss
 
   await chapter('both methods store a backup', async () => {
     await cluster.swarm('backup-target', 'create', ...access, write('good', BACKUP_PASSWORD), 'vault', s3.address);
+    await cluster.swarm('update', '--default-backups=false');
     const constraints = [`node.hostname == ${HOME}`];
     const atHome = {
       services: Object.fromEntries(METHODS.map((name) => [name, { deploy: { placement: { constraints } } }])),

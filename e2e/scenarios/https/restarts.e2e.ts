@@ -34,7 +34,7 @@ test('restarts: visitors of a single task see no error', async (t) => {
   const cluster = await Cluster.up(t, 2);
   const { lab } = cluster;
   for (const image of images) await loadImage(lab, image);
-  await new Vault(t).addTo(cluster);
+  await new Vault(t).addAsOnlyTarget(cluster);
   const customers = await Customers.at(t, lab);
   const { visitor } = customers;
   const [chapter, write] = [chapters(t), folder(t)];

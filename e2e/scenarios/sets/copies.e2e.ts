@@ -21,7 +21,7 @@ test('backup sets: a copy is isolated, a test cleans up, and a restore in place 
   const { lab } = cluster;
   const [vault, site, chapter] = [new Vault(t), new Gallery(t, lab), chapters(t)];
   await cluster.waitLongForNodes();
-  await vault.addTo(cluster);
+  await vault.addAsOnlyTarget(cluster);
   await lab.startProgram('h2', 'mail', [process.execPath, '-e', MAIL_SERVER]);
   const idle = { image: 'busybox', init: true, command: 'sleep 1d' };
   const services = { relay: { ...idle, network_mode: 'host' } };

@@ -26,7 +26,7 @@ test('backup sets: MariaDB, and SQLite in WAL mode, pass their own checks after 
   const cluster = await clusterWith(t, [mariadbImage(), sqliteImage()], () => Cluster.up(t, 1));
   if (!cluster) return;
   await cluster.waitLongForNodes();
-  await new Vault(t).addTo(cluster);
+  await new Vault(t).addAsOnlyTarget(cluster);
   const services = {
     db: {
       image: 'mariadb:10',

@@ -18,11 +18,11 @@ test("backup sets: after a drill, a real restore does not take the drill's old d
     const cluster = { swarm: (...args: string[]) => lab.swarm(host, args) };
     await lab.startSwarmd(host);
     await cluster.swarm('init', '--advertise-addr', lab.address(host), '--dispatcher-heartbeat', '30s');
-    await vault.addTo(cluster);
+    await vault.addAsOnlyTarget(cluster);
     return cluster;
   };
   await production.waitLongForNodes();
-  await vault.addTo(production);
+  await vault.addAsOnlyTarget(production);
   const app = {
     image: 'busybox',
     init: true,

@@ -22,7 +22,7 @@ test('backup sets: after a failure, the writers run again and the previous set s
   const [vault, inGate, chapter] = [new Vault(t), folder(t), chapters(t)];
   const gate = dirname(inGate('empty'));
   await cluster.waitLongForNodes();
-  await vault.addTo(cluster);
+  await vault.addAsOnlyTarget(cluster);
   const repository = join(vault.address, await clusterIdOf(cluster), 'app_b');
   const writer = (name: string) => ({
     ...{ image: 'busybox', command: ['sh', '-c', WRITER], stop_grace_period: '5m' },

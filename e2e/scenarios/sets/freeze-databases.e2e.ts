@@ -60,7 +60,7 @@ test('freeze: every backup of a busy database is whole, and no request fails', {
   const { lab } = cluster;
   const vault = new Vault(t);
   await cluster.waitLongForNodes();
-  await vault.addTo(cluster);
+  await vault.addAsOnlyTarget(cluster);
   const [restic, repositories] = [await resticProgram(), join(vault.address, await clusterIdOf(cluster))];
   /** Restores the last backup with restic alone, which is quicker than the cluster. Returns the folder. */
   const restore = async (host: string, volume: string, ...options: string[]): Promise<string> => {

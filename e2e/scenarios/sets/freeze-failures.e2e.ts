@@ -30,7 +30,7 @@ test('freeze: after a failure, the app goes on, and the last good backup restore
   if (!cluster) return;
   const { lab } = cluster;
   const [album, chapter] = [new Album(t, cluster, 'h1'), chapters(t)];
-  await new Vault(t).addTo(cluster);
+  await new Vault(t).addAsOnlyTarget(cluster);
   await album.deploy({ method: 'freeze', max_freeze: '10s' });
   await album.startUploads();
   await album.backUp();
@@ -121,7 +121,7 @@ test('freeze: the sets go on when a log is rewritten, a cache moves, or a host i
   const cluster = await clusterWith(t, [redisImage()], () => Cluster.up(t, 2));
   if (!cluster) return;
   const [{ lab }, chapter] = [cluster, chapters(t)];
-  await new Vault(t).addTo(cluster);
+  await new Vault(t).addAsOnlyTarget(cluster);
   await cluster.swarm('node', 'update', '--label-add', 'cache=true', 'h2');
   await cluster.swarm('stack', 'deploy', '--resolve-image', 'never', '-c', folder(t)('shop.yml', SHOP), 'shop');
   const inService = async (name: string, script: string, hosts = HOSTS): Promise<string> =>

@@ -68,7 +68,7 @@ test('backups and restores start restic no more often than they must, and leave 
   if (!cluster) return;
   const { lab } = cluster;
   const vault = new Vault(t);
-  await vault.addTo(cluster);
+  await vault.addAsOnlyTarget(cluster);
   const deploy = (name: string, stack: object) =>
     cluster.swarm(
       'stack',

@@ -17,7 +17,7 @@ test('app upgrade: a restore point undoes it, also after the set with its base b
   if (!cluster) return;
   await cluster.waitLongForNodes();
   const [vault, chapter] = [new Vault(t), chapters(t)];
-  await vault.addTo(cluster);
+  await vault.addAsOnlyTarget(cluster);
   const write = folder(t);
   const deploy = async (image: string): Promise<void> => {
     await cluster.lab.must('h1', ['docker', 'tag', 'busybox', image]);

@@ -17,7 +17,7 @@ test("backup sets: neither a copy nor a test reaches the original's database by 
   const cluster = await clusterWith(t, [postgresImage()], () => Cluster.up(t, 1));
   if (!cluster) return;
   await cluster.waitLongForNodes();
-  await new Vault(t).addTo(cluster);
+  await new Vault(t).addAsOnlyTarget(cluster);
   const [sockets, site] = [dirname(folder(t)('.keep')), dirname(folder(t)('index', 'welcome'))];
   chmodSync(sockets, 0o777);
   const deploy = (name: string, stack: object) =>

@@ -28,9 +28,20 @@ test('total loss: a new host serves the site from the target alone, and each row
   const notes = new Notes(lab, 'h1');
   let before: string[] = [];
 
-  await chapter('one key backs up the app and its database on two nodes, and PostgreSQL keeps running', async () => {
+  await chapter('a default backup freezes the folders of a project on the server, and restores them', async () => {
     await cluster.waitLongForNodes();
-    await vault.addTo(cluster);
+    await notes.create();
+    const container = await notes.findContainer();
+    await backUpPatiently(cluster, 'stack', 'backup', 'notes');
+    assert.equal(await notes.findContainer(), container);
+    await notes.damage();
+    assert.match(await notes.type('swarm stack restore --yes notes'), /\/var\/lib\/notes\/data\.old-/);
+    await notes.assertWhole();
+    assert.equal(await notes.type('cat data.old-*/later title.old-*'), 'spam\nspam\n');
+  });
+
+  await chapter('one key backs up the app and its database on two nodes, and PostgreSQL keeps running', async () => {
+    await vault.addAsOnlyTarget(cluster);
     await site.deploy('h1', 'one');
     const [web, db] = ['shop_web', 'shop_db'].map((name) => hostOf(cluster, cluster.running(name)[0]!));
     if (web === db) await cluster.swarm('volume', 'move', 'shop_project.uploads', db === 'h1' ? 'h2' : 'h1');
@@ -69,19 +80,8 @@ test('total loss: a new host serves the site from the target alone, and each row
     assert.deepEqual(await queues.findStoredKeys(keys), [keys, keys, keys]);
   });
 
-  await chapter('a default backup freezes the folders of a project on the server, and restores them', async () => {
-    await notes.create();
-    const container = await notes.findContainer();
-    await backUpPatiently(cluster, 'stack', 'backup', 'notes');
-    assert.equal(await notes.findContainer(), container);
-    await notes.damage();
-    assert.match(await notes.type('swarm stack restore --yes notes'), /\/var\/lib\/notes\/data\.old-/);
-    await notes.assertWhole();
-    assert.equal(await notes.type('cat data.old-*/later title.old-*'), 'spam\nspam\n');
-  });
-
   await chapter('a set in a target has them too, and a test and an extract leave them alone', async () => {
-    await notes.deploy({ 'x-backup': { to: 'vault', schedule: '@never' } }, '--accept rarer-backups');
+    await notes.deploy({ 'x-backup': { to: 'vault', schedule: '@never' } });
     await notes.type('swarm stack backup notes');
     await notes.damage();
     await notes.type('swarm stack restore --test notes');
@@ -115,7 +115,9 @@ test('total loss: a new host serves the site from the target alone, and each row
     await Promise.all(['h1', 'h2'].map((host) => lab.powerOff(host)));
     site.deleteProject();
     await lab.startSwarmd('h3');
-    await lab.swarm('h3', ['init', '--advertise-addr', lab.address('h3'), '--dispatcher-heartbeat', '30s']);
+    // Default backups would take room on the small disk below.
+    const settings = ['--dispatcher-heartbeat', '30s', '--default-backups=false'];
+    await lab.swarm('h3', ['init', '--advertise-addr', lab.address('h3'), ...settings]);
     const said = await vault.type(lab, 'h3', `exec 2>&1\n${printedIn('restores.md', '### Restore in a new cluster')}`);
     assert.match(said, /later commits, follow with "swarm volume restore --target vault --cluster \w+ shop_db"/);
     await site.assertWhole('h3', 'one', before);

@@ -22,6 +22,12 @@ export class Vault {
     await cluster.swarm('backup-target', 'create', ...keys, 'vault', this.address);
   }
 
+  /** For a scenario in which the last backup must be the one that it has made. */
+  async addAsOnlyTarget(cluster: Pick<Cluster, 'swarm'>): Promise<void> {
+    await this.addTo(cluster);
+    await cluster.swarm('update', '--default-backups=false');
+  }
+
   /** Runs commands of the manual in the folder with the user's files. */
   type(lab: Lab, host: string, script: string): Promise<string> {
     const typed = script.replace('s3:https://s3.example.com/backups', this.address);

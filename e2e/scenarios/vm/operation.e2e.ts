@@ -69,7 +69,7 @@ test('operation: on a real kernel, under systemd, a site is backed up and surviv
     await user.type('echo "a long password" >vault.password');
     await shop.swarm('backup-target create --password-file vault.password vault /srv/backups');
     await shop.write(BACKED_UP);
-    await shop.swarm('stack deploy --accept rarer-backups --build shop');
+    await shop.swarm('stack deploy --build shop');
     await shop.visit('h1', 'frozen', 'before');
     const findContainer = () => machine.run('docker ps -q -f name=shop_web');
     const container = await findContainer();

@@ -101,7 +101,7 @@ test('two hosts: an upgrade, WireGuard, a move, NFS, a backup set and a power cu
       'backup-target create --password-file vault.password --recovery-key-file recovery.key vault /mnt/backups',
     );
     await shop.write(SECOND);
-    await shop.swarm('stack deploy --accept rarer-backups --build shop');
+    await shop.swarm('stack deploy --build shop');
     await shop.visit('h2', 'uploads', 'picture');
     assert.equal(await h1.run('cat /srv/nfs/uploads/notes'), 'picture\n');
     assert.match(await h1.run(`docker logs $(${FIND_CONTAINER})`), /started by the config/);

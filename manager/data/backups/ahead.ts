@@ -6,13 +6,14 @@ import { isBeingRestored } from '../../../model/volume/activity.js';
 import type { StoredBackup } from '../../../model/volume/calls/backup.js';
 import { formatRecordName } from '../../../model/volume/host-folder.js';
 import { findJointBackup } from '../../../model/volume/joint-backup.js';
+import { selectNewestBackups, listPastOperations } from '../../../model/volume/secondary-backups.js';
 import { makeBackupChoice } from '../../../proto/blank.js';
 import type { BackupChoice, Volume, VolumeOperation } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { listBoundServices } from '../../rules/volumes/find.js';
 import type { StoreView } from '../../store/types.js';
 import type { SingleVolumeRun } from '../volumes/run.js';
-import { chooseBackup, resolveRepository } from './choice.js';
+import { chooseBackup, resolveRepository, findNewestTargetName } from './choice.js';
 import { chooseNodeToReadTarget, isNodeGone, listCompanionVolumes } from './nodes.js';
 
 /** Returns a sentence that names them, if there are any. `backup` is the restored one. */
@@ -31,7 +32,7 @@ export async function describeVolumesAhead(
   };
   const others = listRelatedVolumes(view, volume)
     .filter(({ policy }) => policy.on_loss !== 'empty')
-    .map((other) => ({ other, choice: findRestoredBackup(view, other) }));
+    .map((other) => ({ other: selectNewestBackups(other, view.nodes), choice: findRestoredBackup(view, other) }));
   const names: string[] = [];
   for (const { other, choice } of others)
     if (!choice || !(await isOfSameMoment(other, choice))) names.push(formatRecordName(other));
@@ -80,13 +81,19 @@ function listRelatedVolumes(view: StoreView, volume: Volume): Volume[] {
 }
 
 /** Returns the last operation that has stored the snapshot, or has found the data unchanged since. */
-const findRound = ({ history }: Volume, snapshot: string): VolumeOperation | undefined =>
-  history.findLast(({ kind, backup }) => kind === 'backup' && snapshot !== '' && backup?.snapshot.startsWith(snapshot));
+const findRound = (volume: Volume, snapshot: string): VolumeOperation | undefined =>
+  listPastOperations(volume).findLast(
+    ({ kind, backup }) => kind === 'backup' && snapshot !== '' && backup?.snapshot.startsWith(snapshot),
+  );
 
 /** Returns the backup that the volume was just restored from, or is about to be. Undefined if it keeps its data. */
-function findRestoredBackup(view: StoreView, volume: Volume): BackupChoice | undefined {
+function findRestoredBackup(view: StoreView, record: Volume): BackupChoice | undefined {
+  const volume = selectNewestBackups(record, view.nodes);
   const { policy, node_id, backup_status: status } = volume;
   const willBeRestored = isBeingRestored(volume) || (policy.on_loss === 'restore' && isNodeGone(view, node_id));
   if (status.restored) return status.restored;
-  return willBeRestored ? makeBackupChoice({ snapshot: findJointBackup(volume, view)?.snapshot ?? '' }) : undefined;
+  const target = findNewestTargetName(view, record);
+  return willBeRestored
+    ? makeBackupChoice({ target, snapshot: findJointBackup(volume, view)?.snapshot ?? '' })
+    : undefined;
 }

@@ -19,6 +19,7 @@ import { shortenSnapshotId, describeSuspectBackup } from '../../../model/volume/
 import type { Volume, VolumeOperation } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import type { LoopOptions } from '../../loops/keyed-loop.js';
+import { toDefaultBackupStore } from '../../rules/volumes/default-backup-view.js';
 import { withOperationResult } from '../../rules/volumes/operation.js';
 import { QuorumGate } from '../volumes/quorum-gate.js';
 import type { ProcedureResult, VolumeProcedure, VolumeOperationRun } from '../volumes/run.js';
@@ -40,7 +41,7 @@ export const createBackupProcedure = (
     const { clock, signal, volume, volumes } = operationRun;
     if (isBuiltIn(volume.policy.backup)) {
       const order = { stack: volume.stacks[0] ?? volume.creator, volumes, withSets: false, isScheduled: false };
-      await placeRepositories({ store, callNode, clock, random, signal }, order);
+      await placeRepositories({ store: toDefaultBackupStore(store), callNode, clock, random, signal }, order);
     }
     return withResticPool({ callNode, clock }, operationRun.operation.id, (pooled) =>
       (operationRun.volumes.length > 1 ? backUpTogether : backUp)(operationRun, pooled.callNode),

@@ -12,6 +12,7 @@ import { BUILT_IN_TARGET, isBuiltIn } from '../../../model/volume/built-in.js';
 import type { ResticRepository, StoredBackup } from '../../../model/volume/calls/backup.js';
 import { findJointBackup, outweighsJointBackup } from '../../../model/volume/joint-backup.js';
 import type { RepositoryName } from '../../../model/volume/repository.js';
+import { selectBackupsInTarget, selectNewestBackups } from '../../../model/volume/secondary-backups.js';
 import { truncateToSecond } from '../../../model/volume/spans.js';
 import { shortenSnapshotId } from '../../../model/volume/suspect.js';
 import { hasUsedTarget } from '../../../model/volume/target-passwords.js';
@@ -34,6 +35,10 @@ export function findLastTargetName(view: StoreView, volume: Volume): string | un
     : undefined;
   return former?.spec.name ?? policy.backup?.target;
 }
+
+/** Returns the target to name in the choice of the newest backup: the built-in one for a secondary backup, or else "". */
+export const findNewestTargetName = (view: StoreView, volume: Volume): string =>
+  selectNewestBackups(volume, view.nodes).backup_status === volume.secondary?.status ? BUILT_IN_TARGET : '';
 
 /** Returns the named target, or else that of the volume, or else the only one. */
 export function resolveTarget(view: StoreView, volume: Volume | undefined, ref: string): BackupTarget {
@@ -112,11 +117,12 @@ type SuspectBackupSummary = Pick<StoredBackup, 'snapshot' | 'bytes'>;
  */
 export function chooseBackup(
   view: StoreView,
-  volume: Volume,
+  record: Volume,
   request: RestoreRequest,
   backups: readonly StoredBackup[],
 ): ChosenBackup {
-  const repository = resolveRepository(view, volume, request.backup);
+  const repository = resolveRepository(view, record, request.backup);
+  const volume = selectBackupsInTarget(record, { target: repository.target.name });
   const { snapshot, at } = request.backup;
   if (snapshot !== '') return { backup: findBackup(repository, backups, snapshot) };
   const good = backups.filter(({ suspect }) => !suspect);

@@ -22,6 +22,8 @@ import { resolveOnLossPolicy } from '../../../model/volume/binding.js';
 import { isBackupReachable } from '../../../model/volume/built-in.js';
 import { findCopyOnNode } from '../../../model/volume/copies.js';
 import { listFallbacks, listNodesWithNewerCopy } from '../../../model/volume/fallbacks.js';
+import { selectNewestBackups } from '../../../model/volume/secondary-backups.js';
+import { makeBackupChoice } from '../../../proto/blank.js';
 import type { Node, Volume, VolumeOperation } from '../../../proto/types.js';
 import { withForcedFailover } from '../../rules/placement/takeover.js';
 import type { ReconcileContext } from '../../rules/tasks/plan.js';
@@ -30,7 +32,7 @@ import { formatNodeName } from '../../rules/volumes/find.js';
 import { withOperation } from '../../rules/volumes/operation.js';
 import type { StoreMoment, StoreView } from '../../store/types.js';
 import { findAnyTarget } from './built-in/target.js';
-import { findLastTargetName } from './choice.js';
+import { findLastTargetName, findNewestTargetName } from './choice.js';
 import { listTasksNeedingVolume, listCompanionVolumes, isNodeGone, chooseRestoreTargetNode } from './nodes.js';
 import { withBackupStatus } from './repository.js';
 
@@ -234,7 +236,9 @@ function withRecovery({ view, now, newId }: ReconcileContext, volume: Volume): V
     const { id: node_id } = chooseRestoreTargetNode(view, volume, {
       mustSuitTasks: !mustFollowRestoredCompanion(view, volume),
     });
-    const backup = volume.backup_status.restored;
+    const { restored } = selectNewestBackups(volume, view.nodes).backup_status;
+    const target = findNewestTargetName(view, volume);
+    const backup = restored ?? (target === '' ? null : makeBackupChoice({ target }));
     return withOperation({ view, now }, volume, 'automatic restore', {
       id: newId(),
       kind: 'restore',
@@ -280,7 +284,8 @@ function explainRejoinedCopy(view: StoreView, volume: Volume): string | undefine
  * stack file, and `status.restored` a backup from which the volume was restored before. `subject` names the volume in
  * the sentence.
  */
-function explainMissingBackup(view: StoreView, volume: Volume, subject: string): string | undefined {
+function explainMissingBackup(view: StoreView, record: Volume, subject: string): string | undefined {
+  const volume = selectNewestBackups(record, view.nodes);
   const { backup_status: status } = volume;
   const target = status.restored?.target ?? findLastTargetName(view, volume);
   if (target === undefined) return `${subject} has no x-backup`;

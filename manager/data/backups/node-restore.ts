@@ -19,6 +19,7 @@ import {
   predatesRecovery,
 } from '../../../model/volume/lost-data.js';
 import { awaitsFolderOfVolumeNode } from '../../../model/volume/lost-folders.js';
+import { selectNewestBackups } from '../../../model/volume/secondary-backups.js';
 import { truncateToSecond } from '../../../model/volume/spans.js';
 import { makeBackupChoice } from '../../../proto/blank.js';
 import type { RestoreNodesRequest } from '../../../proto/gen/swarm/v1/RestoreNodesRequest.js';
@@ -32,6 +33,7 @@ import { buildVolumeUpdate, withOperation } from '../../rules/volumes/operation.
 import { withIdleServices } from '../../rules/volumes/records.js';
 import { createStoreDraft } from '../../store/draft.js';
 import type { Store, StoreView } from '../../store/types.js';
+import { findNewestTargetName } from './choice.js';
 import { chooseRestoreTargetNode, isNodeGone } from './nodes.js';
 
 export async function restoreNodes(
@@ -86,7 +88,7 @@ export function planNodeRestore({ view, now, newId }: ReconcileContext, refs: re
       draft.volumes.put(record);
       records.push(record);
       response.volumes.push({ volume: record, node: formatNodeName(view, node_id), loss: describeWorstLoss([lost]) });
-      response.warnings.push(...describeSuspectBackup(volume));
+      response.warnings.push(...describeSuspectBackup(selectNewestBackups(volume, view.nodes)));
       const conversion = findLaterConversion(volume, lost.age, view);
       if (conversion !== undefined) response.warnings.push(`${conversion}. No set can take the whole stack back`);
     } catch (error) {
@@ -126,12 +128,14 @@ function resolveLostNode(view: StoreView, ref: string): ReturnType<typeof resolv
  * Names the backup that the record knows, whose age the user was told. A host that is lost during a set may have
  * confirmed a later backup of only some of its volumes.
  */
-function chooseLastBackup(view: StoreView, volume: Volume): BackupChoice {
+function chooseLastBackup(view: StoreView, record: Volume): BackupChoice {
+  const volume = selectNewestBackups(record, view.nodes);
+  const target = findNewestTargetName(view, record);
   const { restored, archive, suspect, last_snapshot } = volume.backup_status;
   if (restored) return restored;
   // A database goes to the end of its WAL. After a recovery of the managers, the record may lack many backups.
-  if (!suspect && (archive || predatesRecovery(volume, view))) return makeBackupChoice();
-  return makeBackupChoice({ snapshot: findJointBackup(volume, view)?.snapshot ?? last_snapshot });
+  if (!suspect && (archive || predatesRecovery(volume, view))) return makeBackupChoice({ target });
+  return makeBackupChoice({ target, snapshot: findJointBackup(volume, view)?.snapshot ?? last_snapshot });
 }
 
 /** Data may have shrunk on purpose, and only its owner knows. */
@@ -145,7 +149,8 @@ function describeSuspectBackup(volume: Volume): string[] {
 }
 
 function describeSuspectSet(view: StoreView, stack: string): string[] {
-  const suspect = view.stackBackups.get(stack)?.status.suspect;
+  const record = view.stackBackups.get(stack);
+  const suspect = record?.secondary?.status.suspect ?? record?.status.suspect;
   if (!suspect) return [];
   const command = `swarm stack restore --set ${suspect.snapshot} ${shellQuote(stack)}`;
   return [

@@ -10,6 +10,7 @@ import { getErrorMessage, SwarmError } from '../../../lib/errors.js';
 import { isBeingBackedUp } from '../../../model/volume/activity.js';
 import { isBuiltIn } from '../../../model/volume/built-in.js';
 import { isFrozenForBackups } from '../../../model/volume/methods/freeze.js';
+import { selectDefaultBackups } from '../../../model/volume/secondary-backups.js';
 import type { Node, Volume } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
@@ -18,8 +19,11 @@ import type { StoreEventHandlers } from '../../store/watches.js';
 
 const RETRY_DELAY: Millis = 30_000;
 
+/** Secondary backups share the private copy with those of the `x-backup`. */
+const needsPrivateCopy = (volume: Volume): boolean => [volume, selectDefaultBackups(volume)].some(usesPrivateCopy);
+
 /** The data of a volume that no service uses does not change, so its private copy would only take space. */
-function needsPrivateCopy(volume: Volume): boolean {
+function usesPrivateCopy(volume: Volume): boolean {
   const { policy, in_use, backup_status: status } = volume;
   // Default backups keep no copy of data that nobody has written, or that they skip.
   const isCopied = !isBuiltIn(policy.backup) || (status.repository !== '' && !status.skip);

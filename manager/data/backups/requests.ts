@@ -10,6 +10,7 @@ import { toArchiveRepository } from '../../../model/volume/archive.js';
 import type { ArchivePart } from '../../../model/volume/calls/archive.js';
 import type { ResticRepository } from '../../../model/volume/calls/backup.js';
 import { MANAGERS_VOLUME_ID, type RepositoryName } from '../../../model/volume/repository.js';
+import { selectBackupsInTarget, selectNewestBackups } from '../../../model/volume/secondary-backups.js';
 import { listRestorableSpans, withStoredUntil } from '../../../model/volume/spans.js';
 import { findReservingTarget } from '../../../model/volume/target-passwords.js';
 import { makeBackupChoice } from '../../../proto/blank.js';
@@ -33,6 +34,7 @@ import { withIdleServices } from '../../rules/volumes/records.js';
 import type { Store, StoreMoment, StoreView } from '../../store/types.js';
 import { planRequestedBackup, buildBackupPreview } from './backup-plan.js';
 import { resolveTimeBeforeRevision } from './before-revision.js';
+import { buildBuiltInTarget } from './built-in/target.js';
 import {
   findRepository,
   findBackupOrigin,
@@ -53,6 +55,7 @@ import {
 import { withResticPool } from './pool.js';
 import { getRepositoryAddress, getClusterId, isNewRepository } from './repository.js';
 import { searchBackup } from './search.js';
+import { chooseTargetName } from './two-targets.js';
 
 interface BackupApiOptions {
   store: Store;
@@ -106,7 +109,13 @@ export class BackupApi {
     } = this.#options;
     const volume = resolveOrCreateVolume(view, request.ref);
     const { id: node_id } = chooseRestoreNode(view, volume, request);
-    const choice = await this.#completeChoice(volume, parseBackupChoice(view, volume, request), node_id, signal);
+    const choice = await this.#completeChoice(
+      volume,
+      parseBackupChoice(view, volume, request),
+      node_id,
+      signal,
+      request.test,
+    );
     const restore = { kind: request.test ? 'test' : 'restore', automatic: false, node_id, backup: choice } as const;
     const { backup, log } = await withResticPool({ view, callNode, clock, signal }, `search ${request.ref}`, (pooled) =>
       searchBackup(pooled, volume, restore),
@@ -132,6 +141,7 @@ export class BackupApi {
       parseBackupChoice(store.view, initialVolume, request),
       node.id,
       signal,
+      test,
     );
     const kind = test ? 'test' : 'restore';
     // If the search for the backup may fail, do it now. Otherwise the restore would fail in the same way, but only
@@ -139,7 +149,7 @@ export class BackupApi {
     const searchMayFail =
       backup.at !== ''
         ? needsReplaceConfirmation(store.view, initialVolume, request)
-        : initialVolume.backup_status.suspect && backup.snapshot === '';
+        : selectBackupsInTarget(initialVolume, backup).backup_status.suspect && backup.snapshot === '';
     const restore = { kind, automatic: false, node_id: node.id, backup } as const;
     if (searchMayFail)
       await withResticPool({ view: store.view, callNode, clock, signal }, `search ${ref}`, (pooled) =>
@@ -152,11 +162,14 @@ export class BackupApi {
   /** Completes a user's choice of backup. Queries the target unless this cluster has created the repository. */
   async #completeChoice(
     volume: Volume,
-    requested: BackupChoice,
+    choice: BackupChoice,
     nodeId: string,
     signal: AbortSignal,
+    isTest = false,
   ): Promise<BackupChoice> {
     const { view } = this.#options.store;
+    const target = await chooseTargetName(view, { ...this.#options, nodeId, signal }, volume, { choice, isTest });
+    const requested = { ...choice, target };
     const repository = resolveRepository(view, volume, requested);
     const { name } = repository.target;
     if (repository.volumeId === MANAGERS_VOLUME_ID)
@@ -220,9 +233,13 @@ export class BackupApi {
     );
     if (volume && request.target + request.cluster_id === '')
       queue.push(...listFormerCopyRepositories(view, volume, ownRepository));
-    if (queue.length === 0 && volumeId !== '')
+    const hasSecondary =
+      request.target + request.cluster_id === '' && Boolean(volume?.secondary?.status.holder_ids.length);
+    if (queue.length === 0 && volumeId !== '' && !hasSecondary)
       findRepository(target.spec.name, allRepositories, { clusterId: cluster || getClusterId(view), volumeId });
-    const repositories: BackupRepository[] = [];
+    const repositories = hasSecondary
+      ? await this.#readRepository({ ...ownRepository, target: buildBuiltInTarget(view).spec }, nodeId, signal)
+      : [];
     const drainQueue = async (): Promise<void> => {
       for (let name = queue.shift(); name; name = queue.shift())
         repositories.push(...(await this.#readRepository({ ...name, target: target.spec }, nodeId, signal)));
@@ -418,9 +435,10 @@ function withLastRestoredBackup(view: StoreView, volume: Volume, requested: Back
  */
 function parseBackupChoice(
   view: StoreView,
-  volume: Volume,
+  record: Volume,
   { backup, before_revision }: Pick<RestoreVolumeRequest, 'backup' | 'before_revision'>,
 ): BackupChoice {
+  const volume = selectNewestBackups(record, view.nodes);
   const requested = withDefaultSourceVolume(view, volume, backup ?? makeBackupChoice());
   if ([requested.snapshot, requested.at, before_revision].filter(Boolean).length > 1)
     throw swarmError('USAGE', { why: 'give only one of a snapshot, a time and a revision' });

@@ -23,6 +23,7 @@ import { findCopyOnNode, markSplit, markStale, withCopy, withFilledCopy } from '
 import { formatRecordName, hasTaskData } from '../../../model/volume/host-folder.js';
 import { resolveNodeIndependentVolumeName } from '../../../model/volume/names.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
+import { selectBackupsInTarget, withBothStatuses } from '../../../model/volume/secondary-backups.js';
 import { isSameMessage } from '../../../proto/objects.js';
 import type { BackupChoice, BackupStatus, Volume, VolumeCopy } from '../../../proto/types.js';
 import { resolveNode } from '../../rules/objects/resolve.js';
@@ -94,7 +95,7 @@ async function restore(run: VolumeOperationRun, options: StageOptions): Promise<
   const notes = [
     ...(isRepeated ? ['That repeats the last restore, since no backup has followed it'] : []),
     ...listRestoreCaveats(staged, operation.backup?.at ?? ''),
-    ...listBackupAgeWarnings(volume, staged.moment).map(capitalize),
+    ...listBackupAgeWarnings(selectBackupsInTarget(volume, staged.choice), staged.moment).map(capitalize),
     ...describeOldData(view, volume, nodeId, setAside),
     ...interruptedNote,
     ...aheadNotes,
@@ -117,10 +118,10 @@ async function restore(run: VolumeOperationRun, options: StageOptions): Promise<
 function summarizeAutomaticRestore(
   view: StoreView,
   volume: Volume,
-  { backup, log, moment, passedOver, matchesCompanions }: StagedBackup,
+  { backup, choice, log, moment, passedOver, matchesCompanions }: StagedBackup,
   now: Millis,
 ): BackupStatus['automatic_restore'] {
-  const { last_snapshot, last_good_at, suspect } = volume.backup_status;
+  const { last_snapshot, last_good_at, suspect } = selectBackupsInTarget(volume, choice).backup_status;
   return {
     ended_at: formatRfc3339(now),
     // A round that has found nothing changed renews the last backup without a new snapshot.
@@ -160,7 +161,7 @@ export const withRestoredData =
           clones: stored.missing === 'present' ? oldCopyState : markSplit('lost'),
           now,
         });
-    return withBackupStatus(withChainEnded(restoredVolume, 'it was restored'), {
+    return withBothStatuses(withChainEnded(restoredVolume, 'it was restored'), {
       restored: staged.choice,
       restore_failure: '',
       has_other_data: false,

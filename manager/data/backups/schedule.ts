@@ -5,7 +5,7 @@
 import { nanosToMillis, parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { computeNextScheduledTime } from '../../../model/service/schedule.js';
-import { isBeingBackedUp } from '../../../model/volume/activity.js';
+import { isBeingBackedUp, isInBuiltInSet } from '../../../model/volume/activity.js';
 import { volumeAllows } from '../../../model/volume/arbiter.js';
 import { getBackupMethod, runsCommands } from '../../../model/volume/methods/table.js';
 import type { BackupPolicy, BackupStatus, Volume, VolumeOperation } from '../../../proto/types.js';
@@ -76,7 +76,7 @@ export function decideScheduledBackup(
   const companions = listBackupCompanions(view, volume);
   const wouldStopReplicas = ({ policy: { backup } }: Volume): boolean =>
     Boolean(backup && getBackupMethod(backup).stopsTasks && isServiceBeingStopped(view, backup.service));
-  if (companions.some(isBeingBackedUp) || [volume, ...companions].some(wouldStopReplicas))
+  if (companions.some(isInOwnBackup) || [volume, ...companions].some(wouldStopReplicas))
     return { wait: BLOCKED_POLL_INTERVAL };
   if (awaitsServiceStart(view, volume, policy)) return { wait: BLOCKED_POLL_INTERVAL };
   const service = view.services.byName(policy.service);
@@ -129,10 +129,13 @@ export function computeBackupRetryTime(
   return computeWaitEnd(parseTime(last.ended_at), backoff, now);
 }
 
+/** A default set gives way, and stops no task. */
+const isInOwnBackup = (volume: Volume): boolean => isBeingBackedUp(volume) && !isInBuiltInSet(volume);
+
 /** Whether a backup may be about to stop a task of the service. Its replicas must not all stop at the same time. */
 function isServiceBeingStopped(view: StoreView, service: string): boolean {
   return [...view.volumes.values()]
-    .filter(isBeingBackedUp)
+    .filter(isInOwnBackup)
     .some(({ policy: { backup } }) => backup?.service === service && getBackupMethod(backup).stopsTasks);
 }
 

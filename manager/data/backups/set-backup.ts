@@ -4,8 +4,8 @@
  */
 import { swarmError } from '../../../lib/errors.js';
 import { runWithTimeout } from '../../../lib/timeout.js';
-import { findStackBackupPolicy } from '../../../model/stack/backup.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
+import { findSetPolicy } from '../../rules/volumes/default-backup-view.js';
 import { withOperationResult } from '../../rules/volumes/operation.js';
 import type { ProcedureResult, VolumeProcedure, VolumeOperationRun } from '../volumes/run.js';
 import { getBackupTimeout } from './backup-plan.js';
@@ -18,7 +18,7 @@ import { createBackupTimeLimit, withBackupStatus } from './repository.js';
 /** The set's own snapshot, or the check of the last set for a user, follows on the leader's node, in the same pool. */
 export const createSetBackupProcedure = (callNode: CallNode, leaderId: string): VolumeProcedure => ({
   run: async (run) => {
-    const policy = findStackBackupPolicy(run.view.services.byStack(run.operation.stack), run.view.cluster());
+    const policy = findSetPolicy(run.view, run.operation.stack);
     if (!policy) throw swarmError('CANCELLED', { why: 'the stack is no longer backed up' });
     return runWithTimeout(run.clock, createBackupTimeLimit('backup', getBackupTimeout(policy), run.signal), (signal) =>
       withResticPool(

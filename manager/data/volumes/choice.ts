@@ -12,6 +12,7 @@ import { limits } from '../../../lib/limits.js';
 import { computeMaxStopTime } from '../../../model/route/drain.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import { volumeAllows, ensureVolumeAllows, type DataRequest } from '../../../model/volume/arbiter.js';
+import { BUILT_IN_TARGET } from '../../../model/volume/built-in.js';
 import {
   findCopyOnNode,
   withSurveyEnded,
@@ -30,6 +31,7 @@ import {
   type CopyDisposition,
 } from '../../../model/volume/copies.js';
 import { resolveOnLossPolicy } from '../../../model/volume/binding.js';
+import { selectNewestBackups, withBothStatuses } from '../../../model/volume/secondary-backups.js';
 import { isClone } from '../../../model/volume/standby.js';
 import { makeBackupChoice } from '../../../proto/blank.js';
 import type { Volume, VolumeCopy } from '../../../proto/types.js';
@@ -90,10 +92,7 @@ export const isBackedUpAfterChoice = (volume: Volume, nodeId: string): boolean =
   volume.policy.backup.method !== 'postgres';
 
 /** Records that the volume's backups are not of its present data. */
-export const withOtherData = (volume: Volume): Volume => ({
-  ...volume,
-  backup_status: { ...volume.backup_status, has_other_data: true },
-});
+export const withOtherData = (volume: Volume): Volume => withBothStatuses(volume, { has_other_data: true });
 
 /**
  * Whether a node can run the volume's tasks with the chosen copy, and with their other volumes. An empty volume needs a
@@ -244,9 +243,11 @@ function withOriginBackups(view: StoreView, origin: Volume | undefined, next: Vo
   const former = findFormerRecord(view, before);
   const oldCopy = former && findCopyOnNode(next, before.node_id);
   const volume = oldCopy ? withCopy(next, { ...oldCopy, former_id: former.id }) : next;
-  const [target, snapshot] = [origin?.policy.backup?.target, origin?.backup_status.last_snapshot];
+  const newest = origin && selectNewestBackups(origin, view.nodes);
+  const target = newest?.backup_status.holder_ids.length ? BUILT_IN_TARGET : newest?.policy.backup?.target;
+  const snapshot = newest?.backup_status.last_snapshot;
   const restored = origin && target && snapshot ? makeBackupChoice({ target, snapshot, volume_id: origin.id }) : null;
   if (!restored && !former) return volume;
   const has_other_data = volume.backup_status.has_other_data && !restored;
-  return { ...volume, backup_status: { ...volume.backup_status, restored, has_other_data } };
+  return withBothStatuses(volume, { restored, has_other_data });
 }

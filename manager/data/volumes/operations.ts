@@ -10,9 +10,11 @@
 import { getErrorMessage, SwarmError, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { raceWithAbort } from '../../../lib/timeout.js';
-import { isPromoting } from '../../../model/volume/activity.js';
+import { isPromoting, isInBuiltInSet } from '../../../model/volume/activity.js';
+import { selectDefaultBackups, listPastOperations } from '../../../model/volume/secondary-backups.js';
 import type { Volume, VolumeOperation } from '../../../proto/types.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
+import { toDefaultBackupStore } from '../../rules/volumes/default-backup-view.js';
 import {
   withOperationEnded,
   withHoldReleased,
@@ -87,7 +89,7 @@ export class VolumeOperationLoop extends KeyedLoop<LoopOptions & { procedures: V
     const volume = view.volumes.get(id);
     const operation = volume?.operation;
     const endedOperation = operation?.volumes
-      .flatMap((each) => view.volumes.get(each)?.history ?? [])
+      .flatMap((each) => listPastOperations(view.volumes.get(each)))
       .find((past) => past.id === operation.id);
     return volume && endedOperation
       ? listOperationVolumes(view, volume).map((each) =>
@@ -121,7 +123,12 @@ export class VolumeOperationLoop extends KeyedLoop<LoopOptions & { procedures: V
   #start(volume: Volume, procedure: VolumeProcedure): void {
     const { id } = volume;
     const work = (stopping: AbortSignal): Promise<void> => {
-      const run = new VolumeOperationRun(volume, this.options);
+      const run = isInBuiltInSet(volume)
+        ? new VolumeOperationRun(selectDefaultBackups(volume), {
+            ...this.options,
+            store: toDefaultBackupStore(this.options.store),
+          })
+        : new VolumeOperationRun(volume, this.options);
       this.#runs.set(id, run);
       stopping.addEventListener('abort', () => run.abort(stopping.reason as Error));
       return this.#execute(run, procedure, stopping);

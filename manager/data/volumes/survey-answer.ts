@@ -26,6 +26,7 @@ import {
 } from '../../../model/volume/copies.js';
 import { parseMarkEpoch, isSameCopy } from '../../../model/volume/marks.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
+import { hasAnyGoodBackup } from '../../../model/volume/secondary-backups.js';
 import { withPredecessorsSettled } from '../../../model/volume/successors.js';
 import { listTmpfsVolumes } from '../../../model/volume/tmpfs.js';
 import { isSameMessage } from '../../../proto/objects.js';
@@ -198,7 +199,7 @@ function applyTrueCopyFinding(
   if (volume.survey !== 'after_recovery' && listTasksOnTrueCopy(view, volume).some(mayMark)) return volume;
   if (!isGone) return { ...volume, has_driver: finding.shared, missing: 'present', mark: finding.mark ?? '' };
   if (isPerNodeVolume(volume)) return withEmptiedData(volume);
-  return volume.backup_status.last_good_at !== '' ? { ...volume, missing: 'present' } : withoutTrueCopy(volume, now);
+  return hasAnyGoodBackup(volume) ? { ...volume, missing: 'present' } : withoutTrueCopy(volume, now);
 }
 
 /**
@@ -207,9 +208,9 @@ function applyTrueCopyFinding(
  * wants to start afresh, unless the volume has backups.
  */
 function mustWaitIfMissing(view: StoreView, volume: Volume): boolean {
-  const { has_data, in_use, survey, missing, backup_status } = volume;
+  const { has_data, in_use, survey, missing } = volume;
   if (!has_data || !hasBoundServices(volume) || resolveOnLossPolicy(volume, view.cluster()) === 'empty') return false;
-  return (in_use && survey !== 'due') || missing !== 'present' || backup_status.last_good_at !== '';
+  return (in_use && survey !== 'due') || missing !== 'present' || hasAnyGoodBackup(volume);
 }
 
 /** Whether the node has data that may belong to the record, and that no record knows. */

@@ -23,8 +23,9 @@ import { reconcileVolumeRecords } from '../../rules/volumes/records.js';
 import { fitTransaction } from '../../store/transaction.js';
 import type { StoreEventHandlers } from '../../store/watches.js';
 
-const replacesDefaultBackups = (service: Service | undefined): boolean =>
-  Boolean(service?.spec.stack_backup ?? service?.spec.backup_opt_out?.stack);
+/** What decides whether the service's stack gets default backups. */
+const describeStackBackups = (service: Service | undefined): string | boolean =>
+  service?.spec.stack_backup?.schedule ?? service?.spec.backup_opt_out?.stack ?? false;
 
 /** The loop's keys are volume names. */
 export class VolumeTracker extends KeyedLoop {
@@ -55,11 +56,12 @@ export class VolumeTracker extends KeyedLoop {
     service: (event) => {
       const old = event.action === 'update' ? event.old : undefined;
       this.#enqueueService(event.object, old);
-      if (replacesDefaultBackups(event.object) !== replacesDefaultBackups(old)) this.#enqueueStack(event.object);
+      if (describeStackBackups(event.object) !== describeStackBackups(old)) this.#enqueueStack(event.object);
     },
     cluster: (event) =>
       event.action === 'update' &&
-      makesDefaultBackups(event.old) !== makesDefaultBackups(event.object) &&
+      (makesDefaultBackups(event.old) !== makesDefaultBackups(event.object) ||
+        event.old.feature_level !== event.object.feature_level) &&
       this.enqueueAll(),
     held_repository: (event) => {
       const { volume_id } = event.action === 'update' ? event.old : event.object;

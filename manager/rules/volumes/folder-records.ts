@@ -6,19 +6,21 @@
 import { getHostPathState, pathExists } from '../../../model/host-paths/entries.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { isGlobal } from '../../../model/service/job-runs.js';
-import { buildInheritedPolicy, findStackBackupPolicy } from '../../../model/stack/backup.js';
+import { buildInheritedPolicy, findStackBackupPolicy, findDefaultBackupPolicy } from '../../../model/stack/backup.js';
 import { listCoveredFolders, type CoveredFolder } from '../../../model/stack/folder-coverage.js';
 import { hasStarted, isDesiredToRun, isTerminal } from '../../../model/task/state.js';
 import { volumeAllows } from '../../../model/volume/arbiter.js';
 import { isBuiltIn } from '../../../model/volume/built-in.js';
 import { formatFolderRecordName, listMountedFolders, mountsFolder } from '../../../model/volume/host-folder.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
+import { hasAnyGoodBackup } from '../../../model/volume/secondary-backups.js';
 import { makeVolumePolicy } from '../../../proto/blank.js';
 import { isSameMessage, makeVolume } from '../../../proto/objects.js';
 import type { BackupPolicy, Service, Task, Volume } from '../../../proto/types.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 import { findFreeId, formatNodeName } from './find.js';
 import { hasHeldBackup } from './retention.js';
+import { withSecondaryBackups, type DefaultCoverage } from './secondary-backups.js';
 import { withWriteGap } from './write-gap.js';
 
 type StackFolder = CoveredFolder & { stack: string };
@@ -84,11 +86,14 @@ function computeRecords(view: StoreView, { path, folders, stored, now }: FolderI
   );
   placeRecords(view, records, { path, nodeIds, mayMove: nodeIds.length === 1 || !is_written });
   const backup = buildFolderPolicy(view, folders, users, is_written);
+  const coverage = findFolderCoverage(view, folders, users);
   return records.flatMap((record): Volume[] => {
     // Tasks that wait for a removed node still have their data there.
     const isAwaited = nodeIds.length === 0 && users.length > 0 && record.in_use;
     if (!backup || !(isAwaited || nodeIds.includes(record.node_id)))
-      return isWorthKeeping(record) || hasHeldBackup(view, record) ? [{ ...record, in_use: false, stacks: [] }] : [];
+      return isWorthKeeping(record) || hasHeldBackup(view, record)
+        ? [withSecondaryBackups(view, { ...record, in_use: false, stacks: [] }, undefined)]
+        : [];
     const residents = users.filter(
       ({ service, nodeIds: ids }) => !isGlobal(service) && ids.every((id) => id === record.node_id),
     );
@@ -104,14 +109,14 @@ function computeRecords(view: StoreView, { path, folders, stored, now }: FolderI
       },
     });
     const consumers = residents.map(({ service }) => ({ service, sample: buildFirstSlotTask(service.spec) }));
-    return [withWriteGap(view, next, consumers, now)];
+    return [withWriteGap(view, withSecondaryBackups(view, next, coverage), consumers, now)];
   });
 }
 
-const isWorthKeeping = ({ backup_status, host_folder }: Volume): boolean =>
-  backup_status.last_good_at !== '' ||
-  backup_status.restored !== null ||
-  Boolean(host_folder?.arriving_services.length);
+const isWorthKeeping = (record: Volume): boolean =>
+  hasAnyGoodBackup(record) ||
+  record.backup_status.restored !== null ||
+  Boolean(record.host_folder?.arriving_services.length);
 
 /** Settings must not make a set partial, as they would on a node that cannot read them. */
 function canBackUpSettings(view: StoreView, nodeId: string, path: string): boolean {
@@ -179,6 +184,19 @@ function buildFolderPolicy(
   const policy = policies.find((each) => !isBuiltIn(each)) ?? policies[0];
   const backup = policy && user && buildInheritedPolicy(policy, user.service.spec.name);
   return backup?.method === 'stop' && !isWritten ? { ...backup, method: 'live' } : backup;
+}
+
+function findFolderCoverage(
+  view: StoreView,
+  folders: readonly StackFolder[],
+  [user]: readonly FolderUser[],
+): DefaultCoverage | undefined {
+  const covering = folders.flatMap(({ stack }) => {
+    const policy = findDefaultBackupPolicy(view.services.byStack(stack), view.cluster());
+    return policy ? { stack, policy } : [];
+  });
+  const stacks = covering.map(({ stack }) => stack).sort();
+  return covering[0] && user && { policy: buildInheritedPolicy(covering[0].policy, user.service.spec.name), stacks };
 }
 
 function diffRecords(stored: readonly Volume[], next: readonly Volume[]): StoreChange[] {

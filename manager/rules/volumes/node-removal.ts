@@ -9,11 +9,12 @@ import { getHostPathState, hasContent } from '../../../model/host-paths/entries.
 import { formatNodeArgument, getNodeName } from '../../../model/node/name.js';
 import { mayStillWrite } from '../../../model/task/writing.js';
 import { resolveOnLossPolicy } from '../../../model/volume/binding.js';
-import { isBackupReachable, isBuiltIn } from '../../../model/volume/built-in.js';
+import { isBuiltIn } from '../../../model/volume/built-in.js';
 import { isTrueCopyLost } from '../../../model/volume/fallbacks.js';
 import { formatRecordName } from '../../../model/volume/host-folder.js';
 import { listNodeVolumes } from '../../../model/volume/lost-data.js';
 import { buildSlotTasks } from '../../../model/volume/policy.js';
+import { selectDefaultBackups, canReadBackup } from '../../../model/volume/secondary-backups.js';
 import type { RemoveNodeRequest } from '../../../proto/gen/swarm/v1/RemoveNodeRequest.js';
 import type { Node, Service, Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
@@ -39,7 +40,7 @@ export function checkRemovalConsent(view: StoreView, node: Node, request: Remove
 /** The backups on a node that is gone count only where the data is lost too. Other data gets a new holder anyway. */
 function describeBackups(view: StoreView, node: Node): string[] {
   const name = getNodeName(node);
-  const held = [...view.volumes.values()].filter(
+  const held = Array.from(view.volumes.values(), selectDefaultBackups).filter(
     ({ node_id, has_data, backup_status }) =>
       has_data && node_id !== node.id && backup_status.holder_ids.includes(node.id),
   );
@@ -96,8 +97,7 @@ function describeFolders(view: StoreView, node: Node): string[] {
 
 /** After the removal, a task may start on an empty folder before anybody can restore it. */
 function adviseOnFolderRestore(view: StoreView, node: Node): string {
-  const isRestorable = (volume: Volume): boolean =>
-    volume.host_folder !== null && isBackupReachable(volume.backup_status, view.nodes);
+  const isRestorable = (volume: Volume): boolean => volume.host_folder !== null && canReadBackup(volume, view.nodes);
   return node.status.state === 'down' && listNodeVolumes([node.id], view).some(isRestorable)
     ? `. To bring back its last backup, first use "swarm node restore ${formatNodeArgument(node, view.nodes)}"`
     : '';

@@ -62,10 +62,10 @@ test('arbiter: in every pair, a refusal advises a cancel only if that works, and
     }
 });
 
-test('arbiter: only other scheduled work waits for a default backup', () => {
+test('arbiter: only the next one and the slot wait for a default backup', () => {
   assert.deepEqual(
     DATA_REQUESTS.filter((request) => effectOf(request, 'default backup') === 'VOLUME_BUSY'),
-    ['scheduled backup', 'scheduled test', 'advance of the slot'],
+    ['default backup', 'advance of the slot'],
   );
 });
 

@@ -6,14 +6,14 @@ import { assert } from '../../../lib/assert.js';
 import { millisToNanos, parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { truncateToBytes } from '../../../lib/truncate.js';
 import { limits } from '../../../lib/limits.js';
-import { getVolumeActivity } from '../../../model/volume/activity.js';
+import { getVolumeActivity, isPartOfBuiltInSet } from '../../../model/volume/activity.js';
 import {
   ensureVolumeAllows,
   buildPreemptedResult,
   decideConflict,
   type DataRequest,
 } from '../../../model/volume/arbiter.js';
-import { appendToHistory } from '../../../model/volume/routine-backups.js';
+import { withPastOperation } from '../../../model/volume/secondary-backups.js';
 import { makeVolumeOperation } from '../../../proto/blank.js';
 import type { VolumeOperationInput } from '../../../proto/gen/swarm/v1/VolumeOperation.js';
 import type { Volume, VolumeOperation } from '../../../proto/types.js';
@@ -94,7 +94,7 @@ export function withOperationEnded(
   result: Pick<VolumeOperation, 'state' | 'message'> & { warnings?: readonly string[] },
   now: Millis,
 ): Volume {
-  const { operation, history, ...rest } = withHoldReleased(volume, now);
+  const { operation, ...rest } = withHoldReleased(volume, now);
   if (!operation) return volume;
   // The message may come from a node. Truncate it: if the cluster store rejected this write as too large, the operation
   // and its hold would never end.
@@ -103,5 +103,5 @@ export function withOperationEnded(
     .slice(0, limits.volume_warnings_max)
     .map((text) => truncateToBytes(text, limits.status_text_bytes_max));
   const ended = { ...operation, state: result.state, message, warnings, ended_at: formatRfc3339(now) };
-  return { ...rest, operation: null, history: appendToHistory(history, ended) };
+  return withPastOperation({ ...rest, operation: null }, ended, isPartOfBuiltInSet(ended));
 }

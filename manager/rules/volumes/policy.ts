@@ -10,6 +10,9 @@ import {
   buildInheritedPolicy,
   findStackBackupPolicy,
   resolveStackBackup,
+  findDefaultBackupPolicy,
+  listUnwantedSources,
+  replacesDefaultBackups,
 } from '../../../model/stack/backup.js';
 import { getAnonymousOnLoss } from '../../../model/volume/anonymous-content.js';
 import { mergeAutoRestoreSettings } from '../../../model/volume/auto-restore.js';
@@ -17,8 +20,16 @@ import { isSharedBy, resolveSharing } from '../../../model/volume/binding.js';
 import { isBuiltIn } from '../../../model/volume/built-in.js';
 import { resolveNodeIndependentVolumeName, writesToVolume, type MountingTask } from '../../../model/volume/names.js';
 import { makeVolumePolicy } from '../../../proto/blank.js';
-import type { OnLoss, Service, ServiceSpec, StackBackupPolicy, VolumePolicy } from '../../../proto/types.js';
+import type {
+  BackupPolicy,
+  OnLoss,
+  Service,
+  ServiceSpec,
+  StackBackupPolicy,
+  VolumePolicy,
+} from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
+import type { DefaultCoverage } from './secondary-backups.js';
 
 export interface VolumeConsumer {
   service: Service;
@@ -72,36 +83,66 @@ export function mergeVolumePolicies(view: StoreView, consumers: readonly VolumeC
 
 /** Returns the stacks whose whole-stack backups (backup sets) include the volume. */
 export const listBackupSetStacks = (view: StoreView, consumers: readonly VolumeConsumer[], name: string): string[] =>
-  [...new Set(listCoverings(view, consumers, name).flatMap(({ spec }) => spec.labels[STACK_LABEL] ?? []))].sort();
+  listStacks(listCoverings(view, consumers, name));
 
-/**
- * Returns the services whose stack's backups cover the volume. If any service writes to it, only writers count: a stack
- * that only reads must neither stop the writers nor restore older data over theirs. Any `x-backup` of the volume
- * replaces default backups, whose sets would otherwise use its method every few minutes.
- */
-function listCoverings(
+/** Returns how default backups cover the volume, whether or not it also has an `x-backup`. */
+export function findDefaultCoverage(
   view: StoreView,
   consumers: readonly VolumeConsumer[],
   name: string,
-): { spec: ServiceSpec; policy: StackBackupPolicy }[] {
+): DefaultCoverage | undefined {
+  if (listOwnPolicies(consumers, name).some(replacesDefaultBackups)) return undefined;
+  const coverings = selectCoverings(consumers, name, (spec) => {
+    const policy = findDefaultBackupPolicy(listNeighbors(view, spec), view.cluster());
+    return policy && { ...policy, excluded: listUnwantedSources(spec) };
+  });
+  const [first] = coverings;
+  return first && { policy: buildInheritedPolicy(first.policy, first.spec.name), stacks: listStacks(coverings) };
+}
+
+interface Covering {
+  spec: ServiceSpec;
+  policy: StackBackupPolicy;
+}
+
+const listStacks = (coverings: readonly Covering[]): string[] =>
+  [...new Set(coverings.flatMap(({ spec }) => spec.labels[STACK_LABEL] ?? []))].sort();
+
+const listNeighbors = (view: StoreView, { labels }: ServiceSpec): Iterable<Service> =>
+  view.services.byStack(labels[STACK_LABEL] ?? '');
+
+const listOwnPolicies = (consumers: readonly VolumeConsumer[], name: string): BackupPolicy[] =>
+  consumers.flatMap(({ service, sample }) =>
+    service.spec.volumes.flatMap(({ source, backup }) =>
+      backup && resolveNodeIndependentVolumeName(source, sample) === name ? backup : [],
+    ),
+  );
+
+/** Returns the services whose stack's backups cover the volume. With any `x-backup`, default backups are only secondary. */
+function listCoverings(view: StoreView, consumers: readonly VolumeConsumer[], name: string): Covering[] {
+  const coverings = selectCoverings(consumers, name, (spec) => resolveStackBackup(spec, view.cluster()));
+  const written = coverings.filter(({ policy }) => !isBuiltIn(policy));
+  if (written.length > 0 || listOwnPolicies(consumers, name).length > 0) return written;
+  // A deploy may have left out a service, which then knows nothing of its stack's `x-backup`.
+  return coverings.filter(({ spec }) => isBuiltIn(findStackBackupPolicy(listNeighbors(view, spec), view.cluster())));
+}
+
+/**
+ * If any service writes to the volume, only writers count: a stack that only reads must neither stop the writers nor
+ * restore older data over theirs.
+ */
+function selectCoverings(
+  consumers: readonly VolumeConsumer[],
+  name: string,
+  findPolicy: (spec: ServiceSpec) => StackBackupPolicy | undefined,
+): Covering[] {
   const writers = consumers.filter(({ sample }) => writesToVolume(sample, name));
-  const coverings = (writers.length > 0 ? writers : consumers).flatMap(({ service: { spec }, sample }) => {
-    const policy = resolveStackBackup(spec, view.cluster());
+  return (writers.length > 0 ? writers : consumers).flatMap(({ service: { spec }, sample }) => {
+    const policy = findPolicy(spec);
     const anonymous = sample.anonymous_volumes?.filter(({ target }) => !isExcludedTarget(spec, target)) ?? [];
     const isCovered = [...listLocalVolumes(spec.task_template), ...anonymous.map((volume) => volume.name)].some(
       (source) => !policy?.excluded.includes(source) && resolveNodeIndependentVolumeName(source, sample) === name,
     );
     return policy && isCovered ? { spec, policy } : [];
   });
-  const written = coverings.filter(({ policy }) => !isBuiltIn(policy));
-  const hasOwnBackups = consumers.some(({ service, sample }) =>
-    service.spec.volumes.some(
-      ({ source, backup }) => backup && resolveNodeIndependentVolumeName(source, sample) === name,
-    ),
-  );
-  if (written.length > 0 || hasOwnBackups) return written;
-  // A deploy may have left out a service, which then knows nothing of its stack's `x-backup`.
-  return coverings.filter(({ spec }) =>
-    isBuiltIn(findStackBackupPolicy(view.services.byStack(spec.labels[STACK_LABEL] ?? ''), view.cluster())),
-  );
 }

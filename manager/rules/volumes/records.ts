@@ -44,8 +44,9 @@ import { hasCrashed } from '../tasks/restart.js';
 import { listSlotAnonymousVolumes } from '../tasks/anonymous-volumes.js';
 import { findCreatorStack, mayMount } from './creator.js';
 import { findFreeId, hasUsedTrueCopy, formatNodeName, listTasksOnTrueCopy } from './find.js';
-import { mergeVolumePolicies, listBackupSetStacks, type VolumeConsumer } from './policy.js';
+import { mergeVolumePolicies, listBackupSetStacks, type VolumeConsumer, findDefaultCoverage } from './policy.js';
 import { isWorthKeeping } from './retention.js';
+import { withSecondaryBackups } from './secondary-backups.js';
 import { withWriteGap } from './write-gap.js';
 
 /** A service that mounts the volume. */
@@ -418,7 +419,7 @@ function refreshRecord(view: StoreView, volume: Volume, allMountingServices: rea
   // the terminated tasks ran, so they do not count.
   const hasWrittenData = ({ tasks }: MountingService): boolean =>
     tasks.some((task) => hasUsedTrueCopy(task, volume) && (hasBoundServices(volume) || !isTerminal(task.status.state)));
-  return {
+  const next: Volume = {
     ...volume,
     spread_services,
     bypassed: waitsForData && mountingServices.some(bypassesTrueCopy),
@@ -432,6 +433,7 @@ function refreshRecord(view: StoreView, volume: Volume, allMountingServices: rea
     stacks: listBackupSetStacks(view, permittedServices, volume.name),
     purposes: computePurposes(volume, mountingServices),
   };
+  return withSecondaryBackups(view, next, findDefaultCoverage(view, permittedServices, volume.name));
 }
 
 /**

@@ -56,6 +56,7 @@ import {
   withUnchangedData,
 } from '../../data/backups/repository.js';
 import { getClusterLevel } from '../../rules/objects/levels.js';
+import { getSourceStore, isDefaultBackupView } from '../../rules/volumes/default-backup-view.js';
 import { formatNodeName } from '../../rules/volumes/find.js';
 import { reconcileFolderRecords } from '../../rules/volumes/folder-records.js';
 import { buildVolumeUpdate, withOperation } from '../../rules/volumes/operation.js';
@@ -84,6 +85,7 @@ import { collectVolumeResults } from './results.js';
 import { listSparedSets, pinResult } from './retention.js';
 import { checkReusedSet } from './reuse-check.js';
 import { sealManifest } from './seal.js';
+import { isBusyWithOwnBackup, isOptionalVolume, wasAcceptedSince } from './secondary-sets.js';
 import { chooseSetServices } from './service-versions.js';
 import { MANIFEST_FILE } from './set-archive.js';
 import type { StackOperationRun } from './stack-run.js';
@@ -156,6 +158,8 @@ async function startVolumeBackups(execution: StackOperationRun): Promise<BackupS
   const { view, stack, record } = execution;
   const { id, automatic, accept, precedes_upgrade } = execution.operation;
   const policy = requireStackPolicy(view, stack);
+  if (isDefaultBackupView(view) && !isBuiltIn(policy))
+    throw swarmError('STACK_BACKUP_IMPOSSIBLE', { stack, why: 'it has got another target meanwhile' });
   /**
    * `ancestors` are the clusters from whose backup sets the stack's data was once restored. `fork_times` has, for each
    * of them, the time of the set that was restored.
@@ -170,9 +174,11 @@ async function startVolumeBackups(execution: StackOperationRun): Promise<BackupS
   });
   // The built-in target may have to replace a repository first.
   let keptSets = isBuiltIn(set) ? [] : await listStoredSets(execution, set);
-  const request = isDefaultBackup(execution.operation) ? 'scheduled backup' : 'urgent backup';
+  const request = isDefaultBackup(execution.operation) ? 'default backup' : 'urgent backup';
   const everyVolume = (test: (volume: Volume) => boolean) => () =>
-    listBackupSetVolumes(view, stack).every((volume) => isVolumeInDoubt(view, volume) || test(volume));
+    listBackupSetVolumes(view, stack).every(
+      (volume) => isVolumeInDoubt(view, volume) || isBusyWithOwnBackup(view, volume) || test(volume),
+    );
   // The deploy may wait for such an upgrade, whose own set can begin only after this one.
   const isUpgradeWaiting = (): boolean =>
     listStackServices(view, stack).some((service) => isServiceHeldAtGate(service) && !isUpdatePaused(service));
@@ -181,9 +187,13 @@ async function startVolumeBackups(execution: StackOperationRun): Promise<BackupS
     limits.set_deploy_wait_ms,
   );
   await recordFirstWrites(execution, listStackServices(view, stack));
-  await execution.advance(() => ({
-    changes: reconcileFolderRecords(view, formatRfc3339(execution.context.now), stack),
-  }));
+  await getSourceStore(execution.options.store).update((source) =>
+    reconcileFolderRecords(source, formatRfc3339(execution.context.now), stack),
+  );
+  await execution.waitUntil(
+    () => !listBackupSetVolumes(view, stack).some((volume) => isBusyWithOwnBackup(view, volume)),
+    limits.own_backup_patience_ms,
+  );
   await execution.waitUntil(
     everyVolume((volume) => !volumeAllows(view, volume, request) || canBackUp(view, withBackupSetPolicy(view, volume))),
     limits.archive_patience_ms,
@@ -212,7 +222,7 @@ async function startVolumeBackups(execution: StackOperationRun): Promise<BackupS
         stack,
         kind: 'backup' as const,
         automatic,
-        accept,
+        backup: { target: set.target },
         volumes: setVolumes.map((volume) => volume.id),
         previous_set: previous?.id ?? '',
       };
@@ -231,7 +241,12 @@ async function startVolumeBackups(execution: StackOperationRun): Promise<BackupS
           kept_sets: [...new Set([...keptSets.flatMap((kept) => [kept.id, ...kept.base_sets]), ...pinned])],
         },
         changes: setVolumes.map((volume) =>
-          buildVolumeUpdate(withOperation(execution.context, withoutEarlierAttempt(volume), request, input)),
+          buildVolumeUpdate(
+            withOperation(execution.context, withoutEarlierAttempt(volume), request, {
+              ...input,
+              accept: accept || wasAcceptedSince(view, volume),
+            }),
+          ),
         ),
       };
     });
@@ -277,7 +292,9 @@ function findInconsistency(execution: StackOperationRun, result: VolumeOperation
   const { view, stack } = execution;
   const { volumes, set } = execution.operation;
   const planned = [...volumes, ...set.missing_volumes];
-  const added = listBackupSetVolumes(view, stack).find((volume) => !planned.some(({ id }) => id === volume.id));
+  const added = listBackupSetVolumes(view, stack).find(
+    (volume) => !isOptionalVolume(view, stack, volume) && !planned.some(({ id }) => id === volume.id),
+  );
   if (added) return `the volume ${formatRecordName(added)} has got its first data meanwhile`;
   if (result?.round === 'unchanged' && !isAsInLastSet(execution, volumes, set.missing_volumes))
     return 'the stack has changed meanwhile';
@@ -321,7 +338,11 @@ async function storeSet(
   };
   const objects = collectObjects(view, stack, chosenVersions.services);
   const contentId = computeSetContentId(view, stack, listOwnVolumes({ set, volumes }), set.missing_volumes);
-  const volumeRepositories = listVolumeRepositories(view, set, volumes);
+  const volumeRepositories = listVolumeRepositories(
+    view,
+    set,
+    volumes.filter(({ backup }) => isBuiltIn(backup)),
+  );
   const { images, warnings } = await collectImages(execution, objects.services, progress);
   const manifest = { ...objects, set, volumes, images, feature_level: getClusterLevel(view) };
   const [key] = resolveAnyTarget(view, set.target).recovery_keys;

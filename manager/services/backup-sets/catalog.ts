@@ -17,7 +17,7 @@ import {
   parseBackupSetRepositoryId,
 } from '../../../model/stack/backup.js';
 import { listPins } from '../../../model/stack/pinned-sets.js';
-import { isBuiltIn } from '../../../model/volume/built-in.js';
+import { isBuiltIn, BUILT_IN_TARGET } from '../../../model/volume/built-in.js';
 import type { ResticRepository, BackupSetTags } from '../../../model/volume/calls/backup.js';
 import { isSetReachable } from '../../../model/volume/held.js';
 import type { ListBackupSetsRequest } from '../../../proto/gen/swarm/v1/ListBackupSetsRequest.js';
@@ -157,10 +157,16 @@ export async function listBackupSets(
   const isRequested = (stack: string | undefined): boolean =>
     stack !== undefined && [stack, ''].includes(request.stack);
   const repositories: ResticRepository[] = [];
-  for (const { spec: target } of selectTargets(view, request))
-    for (const name of (await callNode(nodeId, 'target-list', { target }, { signal })).repositories)
-      if (isRequested(parseBackupSetRepositoryId(name.volumeId))) repositories.push({ ...name, target });
   const warnings: string[] = [];
+  for (const { spec: target } of selectTargets(view, request)) {
+    const found = await callNode(nodeId, 'target-list', { target }, { signal }).catch((error: unknown) => {
+      if (signal.aborted || !readsSecondarySets(view, request)) throw error;
+      warnings.push(`cannot read the backup sets in ${target.name}: ${getErrorMessage(error)}`);
+      return { repositories: [] };
+    });
+    for (const name of found.repositories)
+      if (isRequested(parseBackupSetRepositoryId(name.volumeId))) repositories.push({ ...name, target });
+  }
   const setsByRepository = await mapConcurrently(repositories, limits.backup_lists_max, (repository) =>
     listBackupSetsInRepository(caller, repository).catch((error: unknown) => {
       signal.throwIfAborted();
@@ -180,8 +186,11 @@ export async function listBackupSets(
   return { sets: [...sets.values()].sort((a, b) => parseTime(a.time) - parseTime(b.time)), warnings };
 }
 
+const readsSecondarySets = (view: StoreView, { stack, target }: ListBackupSetsRequest): boolean =>
+  target === '' && Boolean(view.stackBackups.get(stack)?.secondary);
+
 /**
- * Returns the targets to search: the requested one, that of the stack's policy, or else all that have a recovery
+ * Returns the targets to search: the requested one, those of the stack's sets, or else all that have a recovery
  * key. Throws NOT_FOUND, MISSING_FIELD.
  */
 export function selectTargets(view: StoreView, { stack, target }: ListBackupSetsRequest): BackupTarget[] {
@@ -189,7 +198,8 @@ export function selectTargets(view: StoreView, { stack, target }: ListBackupSets
   // Until its first default set, a stack may be waiting for the restore of an earlier one from any target.
   const hasSets = !isBuiltIn(policy) || Boolean(view.stackBackups.get(stack)?.status.holder_ids.length);
   const targetName = target || (hasSets && policy?.target);
-  if (targetName) return [resolveAnyTarget(view, targetName)];
+  const secondary = readsSecondarySets(view, { stack, target }) ? [BUILT_IN_TARGET] : [];
+  if (targetName) return [...new Set([targetName, ...secondary])].map((name) => resolveAnyTarget(view, name));
   const allTargets = listAllTargets(view);
   if (allTargets.length === 0)
     throw swarmError('MISSING_FIELD', {

@@ -10,6 +10,8 @@
 import { parseTime } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { formatDockerBytes } from '../../../lib/human.js';
+import { formatMissingVolumes, listMissingNames } from '../../../model/stack/partial-set.js';
+import { isBuiltIn } from '../../../model/volume/built-in.js';
 import { truncateToSecond } from '../../../model/volume/spans.js';
 import type { RestoreStackRequest } from '../../../proto/gen/swarm/v1/RestoreStackRequest.js';
 import type { BackupSet } from '../../../proto/types.js';
@@ -37,7 +39,8 @@ export function chooseBackupSet(
     .filter(({ time }) => at === '' || parseTime(truncateToSecond(time)) <= parseTime(at));
   if (query.set !== '' && matching.length > 1)
     throw swarmError('AMBIGUOUS', { kind: 'backup set', ref: query.set, count: matching.length });
-  const usable = query.set === '' ? matching.filter(({ suspect }) => !suspect) : matching;
+  const good = matching.filter(({ suspect }) => !suspect);
+  const usable = query.set === '' ? good.filter((each) => !isLesserDefaultSet(each, good)) : matching;
   const isExplicit = query.set + query.cluster_id !== '';
   const [set, ...others] = isExplicit
     ? listLatestPerCluster(usable)
@@ -57,7 +60,19 @@ export function chooseBackupSet(
     warnings.push(
       `the backup set ${set.id} is unreachable, so its restore may fail: a part of it was on a node that is down or removed. "swarm stack backups ${stack}" shows which sets are good`,
     );
+  const later = good.findLast(({ cluster_id, is_unreachable }) => cluster_id === set.cluster_id && !is_unreachable);
+  if (later && !usable.includes(later))
+    warnings.push(
+      `the later default set ${later.id} from ${truncateToSecond(later.time)} lacks ${formatMissingVolumes(later)}. To take it instead, use --set ${later.id} --allow-partial`,
+    );
   return { set, warnings };
+}
+
+/** Whether a default set cannot be read, or lacks data that the last earlier set in a user's target has. */
+function isLesserDefaultSet(set: BackupSet, sets: readonly BackupSet[]): boolean {
+  const own = sets.findLast((each) => !isBuiltIn(each) && each.cluster_id === set.cluster_id && each.time <= set.time);
+  if (!own || !isBuiltIn(set)) return false;
+  return set.is_unreachable || listMissingNames(set).some((name) => !listMissingNames(own).includes(name));
 }
 
 /**

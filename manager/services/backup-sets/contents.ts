@@ -9,7 +9,7 @@ import { STACK_LABEL } from '../../../model/labels.js';
 import { isSameTaskTemplate } from '../../../model/revision/version.js';
 import { listSecretRefs } from '../../../model/route/secrets.js';
 import { isMigration } from '../../../model/service/migration.js';
-import { explainMissingStackBackups, findStackBackupPolicy } from '../../../model/stack/backup.js';
+import { explainMissingStackBackups } from '../../../model/stack/backup.js';
 import { resolveOnLossPolicy } from '../../../model/volume/binding.js';
 import { isTrueCopyLost } from '../../../model/volume/fallbacks.js';
 import { makeBackupChoice } from '../../../proto/blank.js';
@@ -18,12 +18,14 @@ import type { Service, SetManifest, SetVolume, StackBackupPolicy, Task, Volume }
 import { findBackupRefusal, withBackupSetPolicy } from '../../data/backups/backup-plan.js';
 import { findActiveSkip } from '../../data/backups/built-in/skips.js';
 import { listDesiredFolderVersions } from '../../rules/objects/folder-versions.js';
+import { findSetPolicy } from '../../rules/volumes/default-backup-view.js';
 import { formatNodeName } from '../../rules/volumes/find.js';
 import type { StoreView } from '../../store/types.js';
 import type { ReadonlyTable } from '../../store/object-table.js';
 import { listStackServices } from '../deploys/stack.js';
 import { toMissingVolume } from './missing.js';
 import { formatVolumeSetting } from '../../../model/service/label-settings.js';
+import { isBusyWithOwnBackup, isOptionalVolume } from './secondary-sets.js';
 
 const createBackupError = (stack: string, why: string): Error => swarmError('STACK_BACKUP_IMPOSSIBLE', { stack, why });
 
@@ -34,7 +36,7 @@ const createBackupError = (stack: string, why: string): Error => swarmError('STA
 export function requireStackPolicy(view: StoreView, stack: string): StackBackupPolicy {
   const services = listStackServices(view, stack);
   if (services.length === 0) throw swarmError('NOT_FOUND', { kind: 'stack', ref: stack });
-  const policy = findStackBackupPolicy(services, view.cluster());
+  const policy = findSetPolicy(view, stack);
   if (policy) return policy;
   throw createBackupError(stack, explainMissingStackBackups(services, view.cluster()));
 }
@@ -80,13 +82,15 @@ export function planBackupSetVolumes(
   });
   const sound = volumes.filter((volume) => !refusals.some((refusal) => refusal.volume === volume));
   if (refusals[0] && sound.length === 0) throw refusals[0].error;
-  return { sound, missing: refusals.map(({ volume, error }) => toMissingVolume(volume, error.message)) };
+  const lacked = refusals.filter(({ volume }) => !isOptionalVolume(view, stack, volume));
+  return { sound, missing: lacked.map(({ volume, error }) => toMissingVolume(volume, error.message)) };
 }
 
 /** Returns why the volume cannot be part of a set now, if it cannot. */
 export function findSetRefusal(view: StoreView, volume: Volume): Error | undefined {
   const skip = findActiveSkip(volume);
-  if (skip) return swarmError('BACKUP_IMPOSSIBLE', { name: volume.name, why: skip.message });
+  const why = isBusyWithOwnBackup(view, volume) ? 'its own backup is being made or tested' : skip?.message;
+  if (why !== undefined) return swarmError('BACKUP_IMPOSSIBLE', { name: volume.name, why });
   return findBackupRefusal(view, withBackupSetPolicy(view, volume));
 }
 

@@ -135,10 +135,10 @@ test('a volume, a stack and the swarm can opt out, and the last release has no d
   assert.deepEqual(world.copies(), { h2: ['first'] });
 });
 
-test('an own target replaces them, but their copies stay until it has a backup, and a week at least', async () => {
+test('a frequent x-backup replaces them, but their copies stay until it has a backup, and a week at least', async () => {
   const world = await DefaultWorld.withSet();
   world.nodes.fail('backup-store');
-  await world.deploy({ a: 'h1' }, { stack_backup: { target: 'vault', method: 'freeze', schedule: '@daily' } });
+  await world.deploy({ a: 'h1' }, { stack_backup: { target: 'vault', method: 'freeze', schedule: '*/15 * * * *' } });
   await world.passWithoutSets(8 * DAY);
   assert.deepEqual([world.copies(), world.status().holder_ids], [{ h2: ['first'] }, ['h2']]);
   world.nodes.heal();
@@ -149,12 +149,15 @@ test('an own target replaces them, but their copies stay until it has a backup, 
   );
 });
 
-test('a volume with its own x-backup stays out of the default sets', async () => {
+test('the default sets do not take the method of a volume with its own x-backup', async () => {
   const world = await DefaultWorld.open({ a: 'h1' });
   await world.deploy({ b: 'h1' }, { volumes: [{ source: 'shop_b', backup: { target: 'vault', method: 'stop' } }] });
   const tasks = listTaskIds(world);
   await world.turns('first');
-  assert.deepEqual([world.copies(), world.copies('shop_b'), listTaskIds(world)], [{ h2: ['first'] }, {}, tasks]);
+  assert.deepEqual(
+    [world.copies(), world.copies('shop_b'), listTaskIds(world)],
+    [{ h2: ['first'] }, { h2: ['first'] }, tasks],
+  );
 });
 
 test('they do not change what the swarm does about a lost node', async () => {

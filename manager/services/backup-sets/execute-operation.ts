@@ -7,9 +7,12 @@
 import { getErrorMessage, SwarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { buildPreemptedResult } from '../../../model/volume/arbiter.js';
+import { isBuiltIn } from '../../../model/volume/built-in.js';
 import { withResticPool } from '../../data/backups/pool.js';
+import { findSetPolicy, toDefaultBackupStore } from '../../rules/volumes/default-backup-view.js';
+import type { StoreView } from '../../store/types.js';
 import { backUpStack } from './backup.js';
-import { cancelVolumeOperations, endStackOperation, type StackOperationResult } from './record.js';
+import { cancelVolumeOperations, endStackOperation, type StackOperationResult, getStackRecord } from './record.js';
 import { rehearseUpgrade } from './rehearse.js';
 import { removeTestCopy } from './remove-copy.js';
 import { restoreStack } from './restore.js';
@@ -19,7 +22,10 @@ import { StackOperationRun, type BackupSetOptions, type StackOperationJob } from
  * If a write to the cluster store fails, the operation stays in its phase. The leader, or the next leader, then calls
  * this function again.
  */
-export async function executeStackOperation(options: BackupSetOptions, job: StackOperationJob): Promise<void> {
+export async function executeStackOperation(given: BackupSetOptions, job: StackOperationJob): Promise<void> {
+  const options = usesDefaultBackupView(given.store.view, job.stack)
+    ? { ...given, store: toDefaultBackupStore(given.store) }
+    : given;
   const { store, log } = options;
   const attempt = new StackOperationRun(options, job);
   try {
@@ -48,6 +54,13 @@ export async function executeStackOperation(options: BackupSetOptions, job: Stac
     if (!(error instanceof SwarmError)) throw error;
     log.debug({ stack: attempt.stack, reason: error.message }, 'an operation on a stack was interrupted');
   }
+}
+
+/** A set before an upgrade leaves out the volumes with their own `x-backup`, since none of them must make it fail. */
+function usesDefaultBackupView(view: StoreView, stack: string): boolean {
+  const { operation } = getStackRecord(view, stack);
+  if (operation?.kind !== 'backup' || operation.precedes_upgrade) return false;
+  return isBuiltIn(operation.set.target === '' ? findSetPolicy(view, stack) : operation.set);
 }
 
 const AFTER_RECOVERY_HINT =

@@ -11,7 +11,8 @@ import { limits } from '../../../lib/limits.js';
 import type { Random } from '../../../lib/random.js';
 import { isDefaultBackup } from '../../../model/volume/activity.js';
 import { ensureStackAllows, buildPreemptedResult, type DataRequest } from '../../../model/volume/arbiter.js';
-import { appendToHistory } from '../../../model/volume/routine-backups.js';
+import { isBuiltIn } from '../../../model/volume/built-in.js';
+import { withPastOperation } from '../../../model/volume/secondary-backups.js';
 import type { StackOperationInput } from '../../../proto/gen/swarm/v1/StackOperation.js';
 import { makeStackBackup, makeStackOperation } from '../../../proto/stack-backup-objects.js';
 import type { BackupStatus, StackBackup, StackOperation, Volume, VolumeOperation } from '../../../proto/types.js';
@@ -21,6 +22,7 @@ import { withOperationEnded, buildVolumeUpdate } from '../../rules/volumes/opera
 import type { StoreChange, StoreMoment, StoreView } from '../../store/types.js';
 import { findCodeChange, listBackupSetVolumes } from './contents.js';
 import { withStackSkip } from './default-schedule.js';
+import { isBusyWithOwnBackup } from './secondary-sets.js';
 
 export type StackOperationResult = Pick<StackOperation, 'state' | 'message'>;
 
@@ -107,13 +109,13 @@ export function endStackOperation(
     message,
     ended_at: formatRfc3339(now),
   };
-  const history = appendToHistory(record.history, endedOperation);
+  const ended = withPastOperation(record, endedOperation, isDefaultBackup(endedOperation));
   const hasFailedBackup = endedOperation.kind === 'backup' && endedOperation.state === 'failed';
   const status = hasFailedBackup
     ? withFailedBackup(record.status, message, results[0]?.round ?? 'stored')
     : record.status;
   return [
-    writeStackRecord(view, { ...record, operation: next, history, status: withStackSkip(view, record.id, status) }),
+    writeStackRecord(view, { ...ended, operation: next, status: withStackSkip(view, record.id, status) }),
     ...cancelVolumeOperations(moment, record.operation, message),
     ...recordTestResult(view, endedOperation),
   ];
@@ -130,7 +132,7 @@ function hasGivenWay(
   const volumes = listBackupSetVolumes(view, stack);
   return (
     results.some(({ state }) => state === 'cancelled') ||
-    volumes.every((volume) => findActiveSkip(volume)) ||
+    volumes.every((volume) => findActiveSkip(volume) ?? isBusyWithOwnBackup(view, volume)) ||
     findCodeChange(view, stack, operation.requested_at) !== undefined
   );
 }
@@ -147,6 +149,8 @@ function recordTestResult(view: StoreView, operation: StackOperation): StoreChan
   if (rehearsal) return [];
   const original = view.stackBackups.get(set.stack);
   if (kind !== 'test' || state === 'cancelled' || !original || set.cluster_id !== getClusterId(view)) return [];
+  // A secondary set says nothing about those of the `x-backup`.
+  if (original.secondary && isBuiltIn(set)) return [];
   const passed = { tested_at: ended_at, test_failure: '', untested_since: '' };
   return [
     writeStackRecord(view, withBackupStatus(original, state === 'succeeded' ? passed : { test_failure: message })),

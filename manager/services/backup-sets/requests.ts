@@ -7,6 +7,7 @@ import type { ClusterCall } from '../../../model/cluster-api.js';
 import { formatRehearsalStackName } from '../../../model/stack/backup.js';
 import { describeMissingVolumes, isPartialSet } from '../../../model/stack/partial-set.js';
 import { ensureStackAllows, ensureStackWillAllow } from '../../../model/volume/arbiter.js';
+import { isBuiltIn } from '../../../model/volume/built-in.js';
 import type { BackupPreview } from '../../../proto/gen/swarm/v1/BackupPreview.js';
 import type { BackupStackRequest } from '../../../proto/gen/swarm/v1/BackupStackRequest.js';
 import type { DeleteStackBackupsRequest } from '../../../proto/gen/swarm/v1/DeleteStackBackupsRequest.js';
@@ -22,6 +23,7 @@ import { chooseNodeToReadTarget } from '../../data/backups/nodes.js';
 import { withResticPool } from '../../data/backups/pool.js';
 import { getClusterId, type RepositoryCaller } from '../../data/backups/repository.js';
 import { predictRestoreDowntimes } from '../../rules/disruption/downtime.js';
+import { toDefaultBackupView } from '../../rules/volumes/default-backup-view.js';
 import { describeDownWriters } from '../../rules/volumes/down-writers.js';
 import { fieldError, isNameComponent } from '../../rules/validate/errors.js';
 import type { StoreView } from '../../store/kinds.js';
@@ -42,6 +44,7 @@ import {
   withoutWorkingData,
   writeStackRecord,
 } from './record.js';
+import { findSoleTarget, hasNewestSecondarySet } from './secondary-sets.js';
 import { classifyBindSources } from './socket-search.js';
 
 interface Options {
@@ -212,27 +215,29 @@ export class BackupSetApi {
     caller: RepositoryCaller,
   ): Promise<ReturnType<typeof chooseBackupSet> & { sets: BackupSet[] }> {
     const { view } = this.#options.store;
-    const {
-      sets,
-      warnings: [readWarning],
-    } = await listBackupSets(view, caller, request);
+    const query = { ...request, target: request.target || findSoleTarget(view, request) };
+    const { sets, warnings } = await listBackupSets(view, caller, query);
+    const [readWarning] = warnings;
+    const isNewestKnown = request.at === '' && hasNewestSecondarySet(view, request.stack, sets);
     // If some backup sets could not be read, fail unless the user has explicitly chosen a readable one. The user
     // chooses by cluster id or by backup set id. Otherwise the wrong one might be restored, since the unreadable ones
     // may be those with the data.
     if (
       readWarning !== undefined &&
+      !isNewestKnown &&
       !sets.some(
         ({ cluster_id }) => request.cluster_id + request.set !== '' && cluster_id.startsWith(request.cluster_id),
       )
     )
       throw swarmError('STACK_RESTORE_IMPOSSIBLE', {
         stack: request.stack,
-        why: `${readWarning}. --cluster chooses another one`,
+        why: `${readWarning}. --cluster ${view.stackBackups.get(request.stack)?.secondary ? 'or --target ' : ''}chooses another one`,
       });
-    const target = selectTargets(view, request)
+    const target = selectTargets(view, query)
       .map(({ spec }) => spec.name)
       .join(' or ');
-    return { ...chooseBackupSet(sets, { ...request, target }, getClusterId(view)), sets };
+    const chosen = chooseBackupSet(sets, { ...request, target }, getClusterId(view));
+    return { set: chosen.set, warnings: [...chosen.warnings, ...(isNewestKnown ? warnings : [])], sets };
   }
 
   /**
@@ -261,8 +266,8 @@ export class BackupSetApi {
 }
 
 /** Judges only the volumes in doubt. Other obstacles may go away while the leader waits to start the backup. */
-function planRequestedBackup(view: StoreView, stack: string): ReturnType<typeof planBackupSetVolumes> {
-  requireStackPolicy(view, stack);
+function planRequestedBackup(source: StoreView, stack: string): ReturnType<typeof planBackupSetVolumes> {
+  const view = isBuiltIn(requireStackPolicy(source, stack)) ? toDefaultBackupView(source) : source;
   return planBackupSetVolumes(view, stack, (volume) => isVolumeInDoubt(view, volume));
 }
 

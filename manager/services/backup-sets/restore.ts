@@ -236,6 +236,10 @@ async function replaceData(run: StackOperationRun): Promise<void> {
       reverted_images: collectRevertedImages(run),
       // The suspect data is gone, and the advice to restore would now discard new writes.
       status: { ...run.record.status, suspect: null },
+      secondary: run.record.secondary && {
+        ...run.record.secondary,
+        status: { ...run.record.secondary.status, suspect: null },
+      },
     },
     operation: { phase: 'starting', message: [successMessage, ...notes].join('') },
     changes: [

@@ -11,6 +11,7 @@ import { listStackServices } from '../deploys/stack.js';
 import { toBackupSetVolume } from './contents.js';
 import { findEarlierBackup, findSharedDump, toMissingVolume } from './missing.js';
 import { getStackRecord } from './record.js';
+import { isOptionalVolume, listVolumesWithoutDefault } from './secondary-sets.js';
 
 type CollectedResults = Pick<StackOperation, 'set' | 'volumes' | 'suspect' | 'warnings'>;
 
@@ -24,6 +25,7 @@ export function collectVolumeResults(
   results: readonly VolumeOperation[],
   time: string,
 ): CollectedResults {
+  const { stack } = operation.set;
   const ended = operation.volumes.map((volume, index) => ({ volume, result: must(results[index], 'a result') }));
   const succeeded = ended.filter(({ result }) => result.state === 'succeeded');
   const stored = succeeded.map(({ volume, result: { backup, bytes } }) => ({
@@ -45,20 +47,30 @@ export function collectVolumeResults(
   const missing = [
     ...operation.set.missing_volumes,
     ...ended.flatMap(({ volume, result }) =>
-      result.state === 'succeeded' ? [] : toMissingVolume(volume, result.message),
+      result.state === 'succeeded' || isOptionalVolume(view, stack, volume)
+        ? []
+        : toMissingVolume(volume, result.message),
     ),
   ].map((each) => findSubstitute(view, each, { dumped, time }));
   const suspectWarnings = succeeded
     .filter(({ result }) => result.suspect)
     .map(({ volume }) => `the data in the volume ${formatRecordName(volume)} has shrunk or was replaced`);
-  const { stack } = operation.set;
   if (
     !operation.accept &&
     findUnfinishedRestore(getStackRecord(view, stack), listStackServices(view, stack), view.tasks)
   )
     suspectWarnings.unshift('a restore has not finished, so the volumes may have data from different times');
+  const { archived, others } = listVolumesWithoutDefault(view, stack);
+  const databases = archived.flatMap((volume) => {
+    const earlier = findEarlierBackup(view, volume, time);
+    return earlier ? { ...toBackupSetVolume(view, volume), backup: earlier.backup, bytes: earlier.bytes } : [];
+  });
   const set = {
     ...operation.set,
+    uncovered: [
+      ...operation.set.uncovered,
+      ...others.map((volume) => toMissingVolume(volume, `${formatRecordName(volume)} gets no default backups`)),
+    ],
     time,
     suspect: suspectWarnings.length > 0,
     bytes: own.reduce((sum, { bytes }) => sum + bytes, 0),
@@ -67,7 +79,7 @@ export function collectVolumeResults(
   };
   return {
     set,
-    volumes: [...own, ...missing.flatMap(({ entry }) => entry ?? [])],
+    volumes: [...own, ...databases, ...missing.flatMap(({ entry }) => entry ?? [])],
     suspect: set.suspect || missing.length > 0,
     warnings: [...suspectWarnings, ...(succeeded[0]?.result.warnings ?? [])],
   };

@@ -7,13 +7,14 @@
 import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { PINNED_SETS_LEVEL } from '../../../model/features/levels.js';
-import { formatRehearsalStackName, findStackBackupPolicy } from '../../../model/stack/backup.js';
+import { formatRehearsalStackName, findDefaultBackupPolicy } from '../../../model/stack/backup.js';
 import { getPinExpiry, listPins } from '../../../model/stack/pinned-sets.js';
 import { getStackActivity, isDefaultBackup } from '../../../model/volume/activity.js';
-import { stackAllows } from '../../../model/volume/arbiter.js';
+import { stackAllows, type DataRequest } from '../../../model/volume/arbiter.js';
 import { isBuiltIn } from '../../../model/volume/built-in.js';
 import { isTrueCopyLost } from '../../../model/volume/fallbacks.js';
 import { getBackupMethod } from '../../../model/volume/methods/table.js';
+import { selectDefaultSets } from '../../../model/volume/secondary-backups.js';
 import type { MissingVolume } from '../../../proto/gen/swarm/v1/MissingVolume.js';
 import { isSameMessage } from '../../../proto/objects.js';
 import { makeStackBackup } from '../../../proto/stack-backup-objects.js';
@@ -30,6 +31,18 @@ import {
 import { getClusterLevel } from '../../rules/objects/levels.js';
 import { mayBeConvertingData } from '../../rules/tasks/first-start.js';
 import type { ReconcileContext } from '../../rules/tasks/plan.js';
+import {
+  findSetPolicy,
+  getSourceView,
+  isDefaultBackupView,
+  toDefaultBackupView,
+  toSourceChange,
+} from '../../rules/volumes/default-backup-view.js';
+import {
+  allowsSecondaryBackups,
+  withoutSecondarySets,
+  withSecondarySets,
+} from '../../rules/volumes/secondary-backups.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 import { listBackupSetVolumes, findSetRefusal } from './contents.js';
 import {
@@ -47,6 +60,7 @@ import {
   writeStackRecord,
 } from './record.js';
 import { canPin, pinLastSet } from './retention.js';
+import { isBusyWithOwnBackup } from './secondary-sets.js';
 
 export interface BackupScheduleDecision {
   changes?: StoreChange[];
@@ -55,13 +69,50 @@ export interface BackupScheduleDecision {
 }
 
 export function decideSchedules(context: ReconcileContext, stack: string): BackupScheduleDecision {
-  const { view, now } = context;
-  const policy = findStackBackupPolicy(view.services.byStack(stack), view.cluster());
-  const start = isBuiltIn(policy) ? computeScheduleStart(view, stack) : now;
-  if (start <= now) return decideByPolicy(context, stack, policy);
-  const { changes = [], wait = Infinity } = decideByPolicy(context, stack, undefined);
-  return { changes, wait: computeWaitDuration(Math.min(start, now + wait), now) };
+  const { view } = context;
+  const [record, policy] = [view.stackBackups.get(stack), findSetPolicy(view, stack)];
+  const next = record && reconcileSecondarySets(context, record, policy);
+  if (next) return { changes: [writeStackRecord(view, next)] };
+  if (isBuiltIn(policy)) return decideDefaultSchedule(context, stack);
+  const own = decideByPolicy(context, stack, policy);
+  return own.changes || !record?.secondary ? own : withWait(decideDefaultSchedule(context, stack), own.wait);
 }
+
+function withWait(decision: BackupScheduleDecision, other: Millis | undefined): BackupScheduleDecision {
+  const wait = Math.min(decision.wait ?? Infinity, other ?? Infinity);
+  return { ...decision, wait: wait === Infinity ? undefined : wait };
+}
+
+/** Returns the record to store if its default sets have become secondary, or have ceased to be. */
+function reconcileSecondarySets(
+  context: ReconcileContext,
+  record: StackBackup,
+  policy: StackBackupPolicy | undefined,
+): StackBackup | undefined {
+  const { view } = context;
+  const services = [...view.services.byStack(record.id)];
+  const isWanted = !isBuiltIn(policy) && findDefaultBackupPolicy(services, view.cluster()) !== undefined;
+  if (!record.secondary) {
+    const hasData = (): boolean => computeScheduleStart(toDefaultBackupView(view), record.id) < Infinity;
+    return isWanted && allowsSecondaryBackups(view) && hasData() ? withSecondarySets(record) : undefined;
+  }
+  // A set that still runs writes its result to `secondary`.
+  if (isWanted || getStackActivity(record) === 'default backup') return undefined;
+  const pins = services.length === 0 ? pinLastSet(context, selectDefaultSets(record)) : undefined;
+  return withoutSecondarySets({ ...record, pins: pins ?? record.pins }, policy);
+}
+
+function decideDefaultSchedule({ view: source, ...rest }: ReconcileContext, stack: string): BackupScheduleDecision {
+  const view = toDefaultBackupView(source);
+  const start = computeScheduleStart(view, stack);
+  const hasStarted = start <= rest.now;
+  const decision = decideByPolicy({ view, ...rest }, stack, hasStarted ? findSetPolicy(view, stack) : undefined);
+  const changes = (decision.changes ?? []).map((change) => toSourceChange(view, change));
+  return withWait({ ...decision, changes }, hasStarted ? undefined : computeWaitDuration(start, rest.now));
+}
+
+const getScheduleRequest = (view: StoreView): DataRequest =>
+  isDefaultBackupView(view) ? 'default backup' : 'scheduled backup';
 
 /** `stackAllows` says whether the stack's current operation, if any, lets the new one begin. */
 function decideByPolicy(
@@ -73,11 +124,11 @@ function decideByPolicy(
   const services = [...view.services.byStack(stack)];
   const record = view.stackBackups.get(stack);
   if (!record) return policy ? { changes: [writeStackRecord(view, getStackRecord(view, stack))] } : {};
-  if (getStackActivity(record) === 'default backup' && !isBuiltIn(policy))
+  if (getStackActivity(record) === 'default backup' && !isBuiltIn(policy) && !record.secondary)
     return {
       changes: endStackOperation(context, record, { state: 'cancelled', message: 'its stack no longer needs it' }),
     };
-  if (!stackAllows(record, 'scheduled backup')) return {};
+  if (!stackAllows(record, getScheduleRequest(view))) return {};
   if (!policy) {
     const pins = services.length === 0 ? pinLastSet(context, record) : undefined;
     if (pins) return { changes: [writeStackRecord(view, { ...record, pins })] };
@@ -86,14 +137,12 @@ function decideByPolicy(
       return {
         changes: [writeStackRecord(view, { ...withBackupStatus(record, { last_turn: '' }), unsaved_since: '' })],
       };
-    return decideExpiry(context, record);
+    return getSourceView(view).stackBackups.get(stack)?.secondary ? {} : decideExpiry(context, record);
   }
   if (isBuiltIn(policy)) return decideDefaultBackup(context, record, policy);
   // The data of a stopped stack does not change, so its backup stays due until the stack is started.
   const backup = services.every(({ stopped }) => stopped) ? {} : decideBackup(context, record, policy);
-  const test = backup.changes ? backup : decideTest(context, record, policy);
-  const wait = Math.min(backup.wait ?? Infinity, test.wait ?? Infinity);
-  return { ...test, wait: wait === Infinity ? undefined : wait };
+  return backup.changes ? backup : withWait(decideTest(context, record, policy), backup.wait);
 }
 
 /** The result of the last operation stays for a while. The pins then stay alone, for a later stack of this name. */
@@ -118,8 +167,10 @@ function decideDefaultBackup(
 ): BackupScheduleDecision {
   const { view } = context;
   const { last_turn, last_good_at } = record.status;
-  // While all data is lost, each set would only fail, and add its alert to that of the node.
-  const isPaused = listBackupSetVolumes(view, record.id).every((volume) => isTrueCopyLost(volume, view));
+  // While all data is lost or busy, each set would only fail, and raise an alert.
+  const isPaused = listBackupSetVolumes(view, record.id).every(
+    (volume) => isTrueCopyLost(volume, view) || isBusyWithOwnBackup(view, volume),
+  );
   const turn = isPaused ? '' : last_turn || last_good_at;
   if (turn !== last_turn) return { changes: [writeStackRecord(view, withBackupStatus(record, { last_turn: turn }))] };
   const owesFirstSet = !isPaused && last_good_at === '' && getClusterLevel(view) >= PINNED_SETS_LEVEL;
@@ -170,7 +221,7 @@ function decideBackup(
     changes: beginStackOperation(
       { view, now },
       runAt <= now ? withFiringTimeRecorded : record,
-      'scheduled backup',
+      getScheduleRequest(view),
       input,
     ),
   };

@@ -12,11 +12,12 @@
 import type { Millis } from '../../../lib/clock.js';
 import { hasChanged } from '../../../model/dataset/use.js';
 import { STACK_LABEL } from '../../../model/labels.js';
-import { getStackActivity } from '../../../model/volume/activity.js';
+import { getStackActivity, getBackupActivity } from '../../../model/volume/activity.js';
 import { isBuiltIn } from '../../../model/volume/built-in.js';
+import { selectDefaultBackups } from '../../../model/volume/secondary-backups.js';
 import type { Node, Volume } from '../../../proto/types.js';
 import { KeyedLoop } from '../../loops/keyed-loop.js';
-import type { StoreView } from '../../store/types.js';
+import type { StoreChange, StoreView } from '../../store/types.js';
 import type { StoreEventHandlers } from '../../store/watches.js';
 import { generateOperationId } from './record.js';
 import { decideSchedules } from './schedule.js';
@@ -27,8 +28,21 @@ export const STARTUP_DELAY: Millis = 10_000;
 const REQUEUE_DELAY: Millis = 500;
 
 /** What decides whether a default backup is due before its turn. */
-const describePlace = ({ node_id, generation, has_data, anonymous, missing, stacks, backup_status }: Volume): string =>
-  [node_id, generation, has_data, anonymous?.target, missing, backup_status.skip?.message, ...stacks].join();
+function describePlace(volume: Volume): string {
+  const { node_id, generation, has_data, anonymous, missing, stacks, backup_status } = selectDefaultBackups(volume);
+  // The work of an `x-backup` may have paused the default sets.
+  const ownWork = volume.secondary && getBackupActivity(volume).kind;
+  return [
+    node_id,
+    generation,
+    has_data,
+    anonymous?.target,
+    missing,
+    backup_status.skip?.message,
+    ownWork,
+    ...stacks,
+  ].join();
+}
 const describeHolder = (node: Node): string => [node.status.state, node.spec.availability].join();
 
 /** The loop's keys are stack names. */
@@ -42,12 +56,16 @@ export class BackupSetLoop extends KeyedLoop<BackupSetOptions> {
 
   protected async reconcile(stack: string): Promise<void> {
     const { store, clock, random } = this.options;
-    const decide = (view: StoreView) =>
-      decideSchedules({ view, now: clock.now(), newId: () => generateOperationId(random) }, stack);
-    // A default backup ends with its stack, whose volumes may be about to be removed.
+    const decide = (view: StoreView): StoreChange[] => {
+      const context = { view, now: clock.now(), newId: () => generateOperationId(random) };
+      const { changes = [], wait } = decideSchedules(context, stack);
+      if (wait !== undefined) this.enqueueAfter(stack, wait);
+      return changes;
+    };
+    // A default backup gives way to that of an `x-backup`. It ends with its stack, whose volumes may be about to be removed.
     if (getStackActivity(store.view.stackBackups.get(stack)) === 'default backup')
-      await store.update(
-        (view) => (getStackActivity(view.stackBackups.get(stack)) === 'default backup' && decide(view).changes) || [],
+      await store.update((view) =>
+        getStackActivity(view.stackBackups.get(stack)) === 'default backup' ? decide(view) : [],
       );
     const operation = store.view.stackBackups.get(stack)?.operation;
     const operationKey = `${operation?.id} ${operation?.cancelled}`;
@@ -66,11 +84,7 @@ export class BackupSetLoop extends KeyedLoop<BackupSetOptions> {
         this.enqueueAfter(stack, REQUEUE_DELAY);
       });
     }
-    await store.update((view) => {
-      const { changes = [], wait } = decide(view);
-      if (wait !== undefined) this.enqueueAfter(stack, wait);
-      return changes;
-    });
+    await store.update(decide);
   }
   protected enqueueAll(): void {
     const { services, stackBackups, volumes } = this.options.store.view;
@@ -87,13 +101,15 @@ export class BackupSetLoop extends KeyedLoop<BackupSetOptions> {
     },
     dataset: ({ object }) => {
       const { view } = this.options.store;
-      for (const { stack } of object.uses.filter(hasChanged))
-        if (stack !== '' && !view.stackBackups.get(stack)?.status.last_turn) this.enqueue(stack);
+      for (const { stack } of object.uses.filter(hasChanged)) {
+        const record = view.stackBackups.get(stack);
+        if (stack !== '' && !(record?.secondary ?? record)?.status.last_turn) this.enqueue(stack);
+      }
     },
     volume: (event) => {
       const old = event.action === 'update' ? event.old : undefined;
       if (old && describePlace(old) === describePlace(event.object)) return;
-      for (const { policy, stacks } of [event.object, old ?? event.object])
+      for (const { policy, stacks } of [event.object, old ?? event.object].map(selectDefaultBackups))
         if (isBuiltIn(policy.backup)) for (const stack of stacks) this.enqueue(stack);
     },
     held_repository: (event) => {

@@ -6,6 +6,7 @@
 import type { Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { generateId } from '../../../lib/id.js';
+import { listPastOperations } from '../../../model/volume/secondary-backups.js';
 import type { StackBackup, StackOperation, VolumeOperation } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import type { RepositoryCaller } from '../../data/backups/repository.js';
@@ -109,7 +110,7 @@ export class StackOperationRun {
     const { view, operation } = this;
     await this.waitUntil(() => listBusyVolumes(view, operation).length === 0);
     const results = operation.volumes.map(({ id, name }) => {
-      const result = view.volumes.get(id)?.history.find((past) => past.id === operation.id);
+      const result = listPastOperations(view.volumes.get(id)).find((past) => past.id === operation.id);
       if (result) return result;
       throw swarmError('STACK_OPERATION_FAILED', { why: `the volume ${name} is gone` });
     });

@@ -12,7 +12,6 @@ import { findIgnoredSnapshots } from './append-only.js';
 import type { QuestionContext, QuestionRule } from './context.js';
 import { findNewDatabasePasswords } from './database-password.js';
 import { findOpenDatabases } from './open-database.js';
-import { findRarerBackups } from './rarer-backups.js';
 import { findRenamedStack } from './renamed-stack.js';
 import { findSchemaOverlaps } from './schema-overlap.js';
 import { findOmittedFiles, findOtherRepository, findReplacedEdit } from './sources.js';
@@ -32,7 +31,6 @@ const RULES: readonly QuestionRule[] = [
   // What it does to services.
   findNewDatabasePasswords,
   findIgnoredSnapshots,
-  findRarerBackups,
   findOpenDatabases,
   findAppUpgradeRisks,
   (proposal, context) =>

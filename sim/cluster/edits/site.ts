@@ -129,7 +129,7 @@ export class Site {
       // No image of the site converts data.
       const options = {
         timeout: millisToNanos(TIMEOUT),
-        accept: ['EARLIER_IMAGE', 'UPGRADE_WITHOUT_BACKUP', 'RARER_BACKUPS'],
+        accept: ['EARLIER_IMAGE', 'UPGRADE_WITHOUT_BACKUP'],
       };
       const { revision, specs } = await deploy(context, await plan(context), options, ignore);
       if (!revision) return { end: 'unchanged', message: '' };

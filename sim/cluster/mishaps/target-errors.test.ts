@@ -9,6 +9,7 @@ import { collectItems, type LazyList } from '../../../lib/listing.js';
 import { callAs, whole } from '../../../manager/testing/roles.js';
 import { CLUSTER_CALL_ROLES } from '../../../model/access/table.js';
 import type { AnyMethod, ClusterMethod } from '../../../model/cluster-api.js';
+import type { ResticRepository } from '../../../model/volume/calls/backup.js';
 import { Holders } from '../host/holders.js';
 import { Shop, VOLUME } from './shop.js';
 
@@ -63,8 +64,8 @@ test("a target's failures: view gets our own words, and only admin the error of 
   t.after(() => shop.close());
   await shop.open();
   for (const [failure, words] of FAILURES) {
-    const open = t.mock.method(Holders.prototype, 'open', () => {
-      throw failure;
+    const open = t.mock.method(Holders.prototype, 'open', ({ held }: ResticRepository) => {
+      if (!held) throw failure;
     });
     await shop.attempt(`swarm volume backup ${VOLUME}`);
     const seen = await readEverything(shop);

@@ -13,6 +13,7 @@ import { formatShortList } from '../../../lib/short-list.js';
 import { describeDowntimes } from '../../../model/disruption/format.js';
 import { formatExactVolumeRef } from '../../../model/volume/names.js';
 import { findLatestBackupAge } from '../../../model/volume/backup-age.js';
+import { selectNewestBackups } from '../../../model/volume/secondary-backups.js';
 import { isStandbyInSync } from '../../../model/volume/standby.js';
 import type { Node } from '../../../proto/types.js';
 import { formatTaskCount, type PlannedTaskEffect } from '../../../stackfiles/plan/effects.js';
@@ -105,8 +106,9 @@ export const volumeActions: ActionHandlers<'move-volume' | 'restore-volume'> = {
     schema: v.object({ kind: v.literal('restore-volume'), volume: nameSchema, node: createTextSchema(512) }),
     async prepare({ volume: ref, node }, { cluster, call }) {
       const volume = await cluster.getVolume({ ref }, call);
-      const { backup_status: status } = volume;
-      const age = findLatestBackupAge(volume);
+      const nodes = await collectItems((await cluster.listNodes({ filters: {} }, call)).nodes);
+      const newest = selectNewestBackups(volume, new Map(nodes.map((each) => [each.id, each])));
+      const [status, age] = [newest.backup_status, findLatestBackupAge(newest)];
       if (!age) throw swarmError('RESTORE_IMPOSSIBLE', { name: volume.name, why: 'it has no backup' });
       /**
        * The snapshot "" selects the latest backup. If that backup is `suspect`, the request names the last good backup
@@ -117,7 +119,6 @@ export const volumeActions: ActionHandlers<'move-volume' | 'restore-volume'> = {
       const time = Number.isFinite(age.takenAt)
         ? formatUtcTime(formatRfc3339(age.takenAt))
         : 'the last restored backup';
-      const nodes = await collectItems((await cluster.listNodes({ filters: {} }, call)).nodes);
       const host = nodes.find(({ id }) => id === volume.node_id)?.status;
       const isHostRunning = host !== undefined && isRunningOutsideSwarm(host);
       const backup = { target: '', snapshot, cluster_id: '', volume_id: '', at: '', allow_partial: false };

@@ -11,6 +11,7 @@ import type { NodeCallName, NodeCallRequest, NodeCallResult } from '../../../../
 import { isUnknownRepository } from '../../../../model/volume/held.js';
 import type { HeldRepository } from '../../../../proto/types.js';
 import type { CallNode, NodeCallOptions } from '../../../access/tunnels/node-calls.js';
+import { toDefaultBackupStore } from '../../../rules/volumes/default-backup-view.js';
 import { formatNodeName } from '../../../rules/volumes/find.js';
 import { fitTransaction } from '../../../store/transaction.js';
 import type { Store } from '../../../store/types.js';
@@ -83,7 +84,7 @@ export const withBuiltInTarget =
   (store: Store, callNode: CallNode): CallNode =>
   async (nodeId, name, request, options) => {
     const handler = isForBuiltInTarget(request) ? HANDLERS[name] : undefined;
-    if (handler) return handler({ store, callNode, nodeId, options }, request);
+    if (handler) return handler({ store: toDefaultBackupStore(store), callNode, nodeId, options }, request);
     return callNode(nodeId, name, request, options).catch(async (error: unknown) => {
       // The repositories on that node have taken the room of a private copy.
       if (hasCode(error, 'FREEZE_OVER_BUDGET'))

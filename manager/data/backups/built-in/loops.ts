@@ -9,6 +9,7 @@ import type { BackupBudget, EvictableRepository } from '../../../../model/volume
 import { STACK_LABEL } from '../../../../model/labels.js';
 import type { CallNode } from '../../../access/tunnels/node-calls.js';
 import { KeyedLoop, type LoopOptions } from '../../../loops/keyed-loop.js';
+import { toDefaultBackupStore } from '../../../rules/volumes/default-backup-view.js';
 import { fitTransaction } from '../../../store/transaction.js';
 import type { StoreEventHandlers } from '../../../store/watches.js';
 import { isNodeUp } from '../nodes.js';
@@ -28,6 +29,10 @@ import { isDiscarded, listEvictable, planUpkeep } from './upkeep.js';
  */
 export class RepositoryUpkeepLoop extends KeyedLoop {
   readonly name = 'repository-upkeep';
+
+  constructor(options: LoopOptions) {
+    super({ ...options, store: toDefaultBackupStore(options.store) });
+  }
 
   protected async reconcile(subject: string): Promise<void> {
     const { store, clock } = this.options;
@@ -94,6 +99,10 @@ export class HolderLoop extends KeyedLoop<HolderLoopOptions> {
   readonly #readIds = new Set<string>();
   /** The nodes whose last or running measurement may have begun before the former holder of their folders was down. */
   readonly #adopters = new Set<string>();
+
+  constructor(options: HolderLoopOptions) {
+    super({ ...options, store: toDefaultBackupStore(options.store) });
+  }
 
   protected reconcile(nodeId: string): Promise<void> {
     const { store, callNode, clock, log } = this.options;

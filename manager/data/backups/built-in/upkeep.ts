@@ -1,7 +1,7 @@
 /** Decides how long a held repository stays, and which one gives way when a holder lacks room. Pure. */
 import { parseTime, type Millis } from '../../../../lib/clock.js';
 import { limits } from '../../../../lib/limits.js';
-import { findStackBackupPolicy, parseBackupSetRepositoryId } from '../../../../model/stack/backup.js';
+import { parseBackupSetRepositoryId } from '../../../../model/stack/backup.js';
 import { getPinExpiry, listPins } from '../../../../model/stack/pinned-sets.js';
 import { isBeingBackedUp, isBeingRestored } from '../../../../model/volume/activity.js';
 import { resolveOnLossPolicy } from '../../../../model/volume/binding.js';
@@ -10,6 +10,7 @@ import { isTrueCopyLost } from '../../../../model/volume/fallbacks.js';
 import type { EvictableRepository } from '../../../../model/volume/calls/holder.js';
 import { isUnknownRepository } from '../../../../model/volume/held.js';
 import type { HeldRepository } from '../../../../proto/types.js';
+import { findSetPolicy } from '../../../rules/volumes/default-backup-view.js';
 import type { StoreChange, StoreView } from '../../../store/types.js';
 import {
   buildSubjectWrites,
@@ -25,8 +26,7 @@ import {
 /** Returns the policy by which the subject is backed up now. */
 function findPolicy(view: StoreView, subject: string): { target: string } | undefined {
   const stack = parseBackupSetRepositoryId(subject);
-  if (stack !== undefined)
-    return view.stackBackups.get(stack) && findStackBackupPolicy(view.services.byStack(stack), view.cluster());
+  if (stack !== undefined) return view.stackBackups.get(stack) && findSetPolicy(view, stack);
   const volume = view.volumes.get(subject);
   return (volume?.has_data && (volume.in_use || isBeingBackedUp(volume)) && volume.policy.backup) || undefined;
 }

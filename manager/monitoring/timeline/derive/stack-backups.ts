@@ -7,6 +7,7 @@ import { getStackOperationName } from '../../../../model/stack/operation-text.js
 import type { EntryType } from '../../../../model/timeline/types.js';
 import { isDefaultBackup } from '../../../../model/volume/activity.js';
 import { isRoutineBackup } from '../../../../model/volume/routine-backups.js';
+import { listPastOperations } from '../../../../model/volume/secondary-backups.js';
 import type { StackOperation } from '../../../../proto/types.js';
 import type { DerivationContext, StoreEventOfKind, TimelineEntryDraft } from './entry-draft.js';
 import { backupStopsTasks } from './volumes.js';
@@ -28,9 +29,12 @@ export function deriveStackBackupEntries(
   };
   const old = event.action === 'update' ? event.old : undefined;
   const getsEntry = (candidate: StackOperation): boolean =>
-    !(isDefaultBackup(candidate) ? candidate.state !== 'failed' : isRoutineBackup(candidate, history)) ||
-    [...view.volumes.values()].some((volume) => volume.stacks.includes(id) && backupStopsTasks(volume));
-  const ended = history.filter((past) => !old?.history.some((known) => known.id === past.id) && getsEntry(past));
+    isDefaultBackup(candidate)
+      ? candidate.state === 'failed'
+      : !isRoutineBackup(candidate, history) ||
+        [...view.volumes.values()].some((volume) => volume.stacks.includes(id) && backupStopsTasks(volume));
+  const known = new Set(listPastOperations(old).map((past) => past.id));
+  const ended = listPastOperations(event.object).filter((past) => !known.has(past.id) && getsEntry(past));
   return [
     ...ended.flatMap((past) => (past.state === 'running' ? [] : toEntry(`stack_backup.${past.state}`, past))),
     ...(operation && operation.id !== old?.operation?.id && getsEntry(operation)

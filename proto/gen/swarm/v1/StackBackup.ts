@@ -6,6 +6,7 @@ import type { StackOperationInput as _swarm_v1_StackOperationInput, StackOperati
 import type { BackupSetInput as _swarm_v1_BackupSetInput, BackupSet as _swarm_v1_BackupSet } from '../../swarm/v1/BackupSet.js';
 import type { AppUpgradeSetInput as _swarm_v1_AppUpgradeSetInput, AppUpgradeSet as _swarm_v1_AppUpgradeSet } from '../../swarm/v1/AppUpgradeSet.js';
 import type { SetPinInput as _swarm_v1_SetPinInput, SetPin as _swarm_v1_SetPin } from '../../swarm/v1/SetPin.js';
+import type { SecondarySetsInput as _swarm_v1_SecondarySetsInput, SecondarySets as _swarm_v1_SecondarySets } from '../../swarm/v1/SecondarySets.js';
 
 export interface StackBackupInput {
   'id'?: (string);
@@ -22,6 +23,7 @@ export interface StackBackupInput {
   'reverted_images'?: ({[key: string]: string});
   'pins'?: (_swarm_v1_SetPinInput)[];
   'unsaved_since'?: (string);
+  'secondary'?: (_swarm_v1_SecondarySetsInput | null);
 }
 
 export interface StackBackup {
@@ -39,4 +41,5 @@ export interface StackBackup {
   'reverted_images': ({[key: string]: string});
   'pins': (_swarm_v1_SetPin)[];
   'unsaved_since': (string);
+  'secondary': (_swarm_v1_SecondarySets | null);
 }

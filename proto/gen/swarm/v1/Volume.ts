@@ -11,6 +11,7 @@ import type { VolumeReplacementInput as _swarm_v1_VolumeReplacementInput, Volume
 import type { AnonymousOwnerInput as _swarm_v1_AnonymousOwnerInput, AnonymousOwner as _swarm_v1_AnonymousOwner } from '../../swarm/v1/AnonymousOwner.js';
 import type { FolderRecordInput as _swarm_v1_FolderRecordInput, FolderRecord as _swarm_v1_FolderRecord } from '../../swarm/v1/FolderRecord.js';
 import type { UpgradePauseInput as _swarm_v1_UpgradePauseInput, UpgradePause as _swarm_v1_UpgradePause } from '../../swarm/v1/UpgradePause.js';
+import type { SecondaryBackupsInput as _swarm_v1_SecondaryBackupsInput, SecondaryBackups as _swarm_v1_SecondaryBackups } from '../../swarm/v1/SecondaryBackups.js';
 import type { Long } from '@grpc/proto-loader';
 
 // Original file: proto/volume.proto
@@ -81,6 +82,7 @@ export interface VolumeInput {
   'anonymous'?: (_swarm_v1_AnonymousOwnerInput | null);
   'host_folder'?: (_swarm_v1_FolderRecordInput | null);
   'upgrade_pause'?: (_swarm_v1_UpgradePauseInput | null);
+  'secondary'?: (_swarm_v1_SecondaryBackupsInput | null);
 }
 
 export interface Volume {
@@ -115,4 +117,5 @@ export interface Volume {
   'anonymous': (_swarm_v1_AnonymousOwner | null);
   'host_folder': (_swarm_v1_FolderRecord | null);
   'upgrade_pause': (_swarm_v1_UpgradePause | null);
+  'secondary': (_swarm_v1_SecondaryBackups | null);
 }
