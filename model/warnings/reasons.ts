@@ -3,7 +3,7 @@
  * warning in a pipeline. So where the product can do the right thing, it does that silently, and where only a person
  * can decide, it asks (model/questions/). A row says what happens, and then why that is safe to go on with.
  *
- * The keys of the outer object are the headings of docs/reference/warnings.md.
+ * The keys of the outer object are the headings of docs/internals/warnings.md.
  */
 export const WARNING_REASONS = {
   Services: {

@@ -17,7 +17,7 @@ export async function generatedDocs(): Promise<Map<string, string>> {
     ['docs/reference/metrics.md', metricsPage()],
     ['docs/reference/stack-files.md', stackKeysPage(stackFileForm)],
     ['docs/reference/unsupported-keys.md', unsupportedKeysPage(stackFileForm)],
-    ['docs/reference/warnings.md', warningsPage()],
+    ['docs/internals/warnings.md', warningsPage()],
     ['docs/reference/stack.schema.json', `${JSON.stringify(jsonSchema(stackFileForm), null, 2)}\n`],
     ...(await commandPages()),
   ]);

@@ -4,7 +4,7 @@ import { page, paragraph } from './markdown.js';
 
 const INTRODUCTION = `
 A warning is for what costs no data, no secret and no wrong result, so the command goes on. Anything worse is refused,
-or [asked about](errors.md). This page is generated from \`model/warnings/reasons.ts\`.`;
+or [asked about](../reference/questions.md). This page is generated from \`model/warnings/reasons.ts\`.`;
 
 const formatItem = (reason: string): string => `- ${reason.replace(/(.{1,98})(?: |$)/g, '$1\n  ').trimEnd()}`;
 
