@@ -12,7 +12,10 @@ import { exitCodes, type ExitCode } from '../exit-codes.js';
 import { toFollowJson } from '../render/follow.js';
 import { CommitLogPrinter } from './log-printer.js';
 
-const POLL_INTERVAL_MS: Millis = 500;
+/** The record tells the end, and costs little. No watch has it. */
+const RECORD_POLL_INTERVAL: Millis = 100;
+/** While the record stays the same, the log and the services are read only after this many polls. */
+const POLLS_PER_PROGRESS = 5;
 
 /** `requested` is the record right after the request. Throws the error of a failed fetch, build or deploy. */
 export async function waitForCommit(app: App, requested: StackFollow): Promise<ExitCode> {
@@ -22,7 +25,7 @@ export async function waitForCommit(app: App, requested: StackFollow): Promise<E
   const logPrinter = new CommitLogPrinter(app, requested);
   const stopListening = io.onInterrupt(() => (wait.isInterrupted = true));
   try {
-    for (let follow = requested; !wait.isInterrupted; follow = await fetchFollow(app, follow)) {
+    for (let follow = requested; !wait.isInterrupted; follow = await waitForChange(app, follow)) {
       const line = `Stack ${stack}: ${describeFollowState(follow)}\n`;
       const isOver = hasEnded(follow, requested);
       if (isOver) await logPrinter.printNewLines(follow);
@@ -34,7 +37,6 @@ export async function waitForCommit(app: App, requested: StackFollow): Promise<E
         io.err(`Its canaries wait. To go on: swarm stack promote ${stack}\n`);
         return exitCodes.awaitsPromotion;
       }
-      await sleep(io.clock, POLL_INTERVAL_MS);
     }
   } finally {
     stopListening();
@@ -45,6 +47,15 @@ export async function waitForCommit(app: App, requested: StackFollow): Promise<E
 
 const needsUser: typeof isAwaitingPromotion = (service) =>
   isAwaitingPromotion(service) && needsManualPromotion(service);
+
+/** Returns the record when it has changed, or when progress is due. */
+async function waitForChange(app: App, last: StackFollow): Promise<StackFollow> {
+  for (let polls = 1; ; polls++) {
+    await sleep(app.io.clock, RECORD_POLL_INTERVAL);
+    const follow = await fetchFollow(app, last);
+    if (follow.version.index !== last.version.index || polls === POLLS_PER_PROGRESS) return follow;
+  }
+}
 
 /** Outlasts a change of leader. */
 async function fetchFollow(app: App, last: StackFollow): Promise<StackFollow> {

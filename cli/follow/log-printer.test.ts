@@ -44,3 +44,26 @@ test('--now prints each line once, goes on after an outage, and says what it has
 test('--now prints the end of the stored log if the leader has sent no line', async (t) => {
   assert.deepEqual((await printLog(t, ['no leader', 'no leader'])).lines, ['stored']);
 });
+
+test('--now notices the end of the deploy between two reads of its log', async (t) => {
+  const calls: string[] = [];
+  const getFollow = () => {
+    const hasEnded = calls.includes('log') && calls.slice(calls.indexOf('log')).filter((call) => call === 'record').length >= 2;
+    const attempt = { id: 'a', commit: { id: 'c'.repeat(40) }, ...(hasEnded && ({ state: 'failed' } as const)) };
+    return makeStackFollow({ id: 'shop', version: { index: hasEnded ? 2 : 1 }, tried_commit: attempt.commit.id, attempt });
+  };
+  const fake = await FakeSwarm.start({
+    ListStackFollows: () => {
+      calls.push('record');
+      return { follows: [getFollow()] };
+    },
+    ControlStackFollow: getFollow,
+    ReadFollowLog: () => {
+      calls.push('log');
+      return { lines: [], next: 0 };
+    },
+  });
+  t.after(() => fake.stop());
+  await fake.swarm(['stack', 'follow', 'shop', '--now']);
+  assert.deepEqual(calls.slice(calls.indexOf('log')), ['log', 'record', 'record', 'log']);
+});

@@ -38,9 +38,9 @@ const DEBOUNCE_MS = 200;
 /** For each stack. That is enough for two crashes in each slot of a large service. */
 const REMOVED_FAILURES_MAX = 500;
 
-/** The end of a service's update is often the last event of a deploy, so it is not debounced. */
-const hasFinishedUpdate = (service: Service): boolean =>
-  service.update_status?.reason_code === 'completed' || isUpdateOnlyMonitoring(service);
+/** The end of a service's update, or the exit of an old task after it, ends most deploys. So neither is debounced. */
+const hasFinishedUpdate = (service: Service | undefined): boolean =>
+  service !== undefined && (service.update_status?.reason_code === 'completed' || isUpdateOnlyMonitoring(service));
 
 export interface DeployerOptions extends LoopOptions {
   /** The request and error counts of the services' routes. */
@@ -190,7 +190,9 @@ export class Deployer extends KeyedLoop<DeployerOptions> {
     node: () => this.#observers.forEach((_, stack) => this.enqueueAfter(stack, DEBOUNCE_MS)),
     task: ({ action, object }) => {
       if (action === 'remove') this.#noteRemoved(object);
-      this.#enqueueStack(object.service_labels, false);
+      const hasStopped = action === 'update' && object.status.state === 'shutdown';
+      const service = this.options.store.view.services.get(object.service_id);
+      this.#enqueueStack(object.service_labels, false, hasStopped && hasFinishedUpdate(service));
     },
     service: ({ action, object }) =>
       this.#enqueueStack(object.spec.labels, action === 'remove', hasFinishedUpdate(object)),

@@ -2,12 +2,17 @@
 /** A deploy ends on the evidence of quick checks, and the leader watches on. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { must } from '../../../lib/assert.js';
+import { parseTime } from '../../../lib/clock.js';
+import { STACK } from '../edits/shop.js';
 import { KINDS, SETUPS } from './kinds.js';
 import { Rollout, type Setup } from './rollout.js';
 
 /** After the deploy's end, but while the update is still watched. */
 const LATE = KINDS['crashes after 20 s'];
 const GOES_BACK = SETUPS['failure_action: rollback'];
+/** In virtual time. */
+const COMMIT_MS_MAX = 20;
 
 async function running(setup: Setup, managers = 1): Promise<Rollout> {
   const rollout = await Rollout.found(managers);
@@ -33,6 +38,20 @@ for (const [name, update] of [
     assert.deepEqual([rollout.update, rollout.history[1], rollout.failedRequests], ['completed', 'succeeded', 0]);
   });
 }
+
+test('watch: a deploy ends with the exit of its last old task', async () => {
+  const { service } = SETUPS['start-first'];
+  const setup = { service: { ...service, deploy: { update_config: { order: 'start-first' } } } };
+  const rollout = await running(setup);
+  assert.equal(await rollout.deploy('app:2', setup), 'succeeded');
+  const { tasks, stackRevisions } = rollout.cluster.view;
+  const old = must(
+    [...tasks.values()].find(({ status }) => status.state === 'shutdown'),
+    'the old task',
+  );
+  const endedAt = must(stackRevisions.byStack(STACK)[1], 'the revision').ended_at;
+  assert.ok(parseTime(endedAt) - parseTime(old.updated_at) < COMMIT_MS_MAX, `${old.updated_at}, ${endedAt}`);
+});
 
 test('watch: if a node can run no quick check, the deploy waits for the engine', async () => {
   const rollout = await running(GOES_BACK);
