@@ -48,9 +48,15 @@ test('--now prints the end of the stored log if the leader has sent no line', as
 test('--now notices the end of the deploy between two reads of its log', async (t) => {
   const calls: string[] = [];
   const getFollow = () => {
-    const hasEnded = calls.includes('log') && calls.slice(calls.indexOf('log')).filter((call) => call === 'record').length >= 2;
+    const hasEnded =
+      calls.includes('log') && calls.slice(calls.indexOf('log')).filter((call) => call === 'record').length >= 2;
     const attempt = { id: 'a', commit: { id: 'c'.repeat(40) }, ...(hasEnded && ({ state: 'failed' } as const)) };
-    return makeStackFollow({ id: 'shop', version: { index: hasEnded ? 2 : 1 }, tried_commit: attempt.commit.id, attempt });
+    return makeStackFollow({
+      id: 'shop',
+      version: { index: hasEnded ? 2 : 1 },
+      tried_commit: attempt.commit.id,
+      attempt,
+    });
   };
   const fake = await FakeSwarm.start({
     ListStackFollows: () => {
