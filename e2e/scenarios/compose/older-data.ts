@@ -91,7 +91,7 @@ export async function recoverAfterConversion(cluster: Cluster, chapter: Chapter)
 
   await chapter('after "stack rm", a set from before the conversion is refused', async () => {
     await shop.type('swarm stack rm shop');
-    shop.assertNamesBoth(await shop.assertRefused('swarm stack restore shop', 'OLDER_DATA'));
+    shop.assertNamesBoth(await shop.assertRefused('swarm stack restore --target vault shop', 'OLDER_DATA'));
     await shop.deployAndVerify();
   });
 

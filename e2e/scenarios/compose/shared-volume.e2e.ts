@@ -45,6 +45,7 @@ test('replicas that share a volume', async (t) => {
   const password = write('password', 'a long password');
   await loadImage(lab, restic);
   await cluster.swarm('backup-target', 'create', '--password-file', password, 'vault', dirname(password));
+  await cluster.swarm('update', '--default-backups=false');
 
   const url = `http://${cluster.address('h1')}:8000/photo`;
   const deploy = async (text: string): Promise<string> => {

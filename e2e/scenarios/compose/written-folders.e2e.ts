@@ -56,7 +56,7 @@ test('writable folders under deploys, rollbacks and restores', async (t) => {
     const before = await inApp(ALL);
     await type('swarm stack backup site');
     await inApp('echo defaced | tee src/index src/plugin app.ini files/uploads/photo1');
-    const told = await type('swarm stack restore --yes site');
+    const told = await type('swarm stack restore --yes --target vault site');
     assert.equal(await inApp(ALL), before);
     const [aside = told] = /site_project\.src\.old-[\d-]+/.exec(told) ?? [];
     assert.match(

@@ -245,6 +245,7 @@ test('data in doubt: the cluster waits or says so', async (t) => {
   await loadImage(cluster.lab, restic);
   const password = folder(t)('password', 'a long password');
   await cluster.swarm('backup-target', 'create', '--password-file', password, 'vault', dirname(password));
+  await cluster.swarm('update', '--default-backups=false');
   for (const [stack, title, story, changes] of STORIES) {
     await t.test(title, async (t) => {
       const { settings = BACKED_UP } = changes ?? {};

@@ -42,8 +42,10 @@ export class GuideReader {
     this.#password = folder(t, OTHER_DISK)('password', 'a long password');
   }
 
+  /** A default backup must not become the last one. */
   async addTarget(): Promise<void> {
     await this.type(`swarm backup-target create --password-file ${this.#password} vault ${dirname(this.#password)}`);
+    await this.type('swarm update --default-backups=false');
   }
   /** Returns the output and the errors of commands, all of which must succeed. */
   type(script: string): Promise<string> {

@@ -143,5 +143,6 @@ test('restore-tests', { skip }, async (t) => {
   await cluster.swarm('node', 'update', '--label-add', `${RECEIVERS_LABEL}=off`, 'h3');
   const password = folder(t)('password', 'a long password');
   await cluster.swarm('backup-target', 'create', '--password-file', password, 'vault', dirname(password));
+  await cluster.swarm('update', '--default-backups=false');
   await inVenue(cluster, STEP_PATIENCE, (venue) => Stage.run(t, venue, tour));
 });

@@ -93,7 +93,7 @@ test('guides: the output that they show is what their commands print', async (t)
   });
 
   await chapter('a first deploy', async () => {
-    await new Vault(t).addTo(cluster);
+    await new Vault(t).addAsOnlyTarget(cluster);
     await type('mkdir web; cat >web/Dockerfile', DOCKERFILE);
     await type('swarm stack env set shop LOG_LEVEL=debug; swarm stack env set --generate shop SESSION_KEY');
     await runAndCompare('images.md', '## Build and deploy in one step');

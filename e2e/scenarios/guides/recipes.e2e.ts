@@ -113,7 +113,7 @@ test('recipes: a home server, a login, a 502, a lost file, and the way back to C
 
   await chapter("the app's log explains a 502", async () => {
     const words = (...args: string[]) => type(`swarm ${args.map((arg) => `'${arg}'`).join(' ')}`);
-    await new Vault(t).addTo({ swarm: words });
+    await new Vault(t).addAsOnlyTarget({ swarm: words });
     await writeStack(SHOP);
     await type('swarm stack deploy shop');
     await untilAnswers('shop', /502$/);

@@ -18,7 +18,7 @@ test('dependencies: the visitor of WordPress sees no error while its volumes mov
   if (!images) return;
   const cluster = await Cluster.up(t, 2);
   for (const image of [...images, await mariadbImage(), await wordpressImage()]) await loadImage(cluster.lab, image);
-  await new Vault(t).addTo(cluster);
+  await new Vault(t).addAsOnlyTarget(cluster);
   const site = new WordpressSite(t, cluster, (await Customers.at(t, cluster.lab)).visitor, ['h1', 'h2']);
   const chapter = chapters(t);
 

@@ -37,7 +37,7 @@ test('two hosts: the site outlives the manager, and after its replacement the wo
   const chapter = chapters(t);
 
   await chapter('the data moves to the worker, and the manager is backed up', async () => {
-    await new Vault(t, OTHER_DISK).addTo(cluster);
+    await new Vault(t, OTHER_DISK).addAsOnlyTarget(cluster);
     await cluster.swarm('node', 'update', '--availability', 'pause', 'h2');
     await type('h1', 'swarm stack deploy --resolve-image never shop; swarm node update --availability active h2');
     await sign('h1', 1);

@@ -75,6 +75,7 @@ async function tour(stage: Stage, createTarget: string[]): Promise<void> {
   };
   const noteOf = (stack: string): Promise<string> => inTask(stack, 'cat /data/note');
   await cluster.swarm(...createTarget);
+  await cluster.swarm('update', '--default-backups=false');
   await deploy(cluster, 'notes', FILE, '--message', RELEASE);
   let tab = await stage.open(`/stacks/${SHOP.stack}`);
 

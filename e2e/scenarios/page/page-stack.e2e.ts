@@ -362,6 +362,7 @@ test('page-stack', { skip }, async (t) => {
   const password = write('password', 'a long password');
   const keys = ['--password-file', password, '--recovery-key-file', write('key', 'a recovery key that is long enough')];
   await cluster.swarm('backup-target', 'create', ...keys, 'vault', dirname(password));
+  await cluster.swarm('update', '--default-backups=false');
   const laptop = await Laptop.at(cluster.lab, 'h2');
   await inVenue(cluster, STEP_PATIENCE, (venue) => Stage.run(t, venue, (stage) => tour(stage, laptop)));
 });

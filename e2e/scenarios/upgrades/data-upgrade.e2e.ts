@@ -107,7 +107,7 @@ test('data upgrade: volumes of 0.8.2 get marks while their tasks run, and its ba
   });
 
   await chapter('the old backup of the volume is restored', async () => {
-    await cluster.swarm('volume', 'restore', '--yes', db.name);
+    await cluster.swarm('volume', 'restore', '--yes', '--target', 'vault', db.name);
     await db.runsOn('h2');
     const missing = await db.missingOn('h2');
     assert.ok(missing.length > 0 && !missing.some((id) => backedUp.includes(id)));

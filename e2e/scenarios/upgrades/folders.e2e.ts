@@ -57,7 +57,7 @@ test('the folders and sets of a78100d7 open whole', async (t) => {
 
   await chapter('the old set brings each folder back, and takes edits', async () => {
     await inApp('echo defaced | tee src/index files/uploads/photo');
-    await type('swarm stack restore --yes site');
+    await type('swarm stack restore --yes --target vault site');
     assert.equal(await files(), 'v1 v1 v1 psst cat');
     await type('swarm stack deploy');
     assert.equal(await files(), 'v2 v2 v2 psst cat');
@@ -101,7 +101,7 @@ test('the databases of 33a02e38 run on, and get the rules for data directories',
   });
 
   await chapter('the old set brings back the rows that it has', async () => {
-    await shop.type('swarm stack restore --yes shop');
+    await shop.type('swarm stack restore --yes --target vault shop');
     shop.revertLedger(rowsInSet);
     await shop.verifyAndWrite(shop.volume, 'shop_db');
   });
@@ -130,7 +130,7 @@ test('the sets, volumes and write records of 2c51e60d4 open whole', async (t) =>
   });
 
   await chapter('the old set brings back the removed stack, with the rows that it has', async () => {
-    await shop.type('swarm stack rm shop; swarm stack restore --yes shop');
+    await shop.type('swarm stack rm shop; swarm stack restore --yes --target vault shop');
     shop.revertLedger(rowsInSet);
     await shop.verifyAndWrite(shop.volume, 'shop_db');
   });

@@ -76,7 +76,7 @@ test('operation: on a real kernel, under systemd, a site is backed up and surviv
     assert.match(await shop.swarm('volume backup shop_frozen'), /stored the backup/);
     assert.equal(await findContainer(), container);
     assert.deepEqual(await shop.visit('h1', 'frozen', 'after'), ['before', 'after']);
-    await shop.swarm('volume restore --yes shop_frozen');
+    await shop.swarm('volume restore --yes --target vault shop_frozen');
     assert.deepEqual(await shop.awaitNotes('h1', 'frozen'), ['before']);
   });
 

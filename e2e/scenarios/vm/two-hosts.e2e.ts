@@ -118,7 +118,7 @@ test('two hosts: an upgrade, WireGuard, a move, NFS, a backup set and a power cu
     await shop.visit('h1', 'data', 'before');
     assert.match(await shop.swarm('stack backup shop'), /(stored|nothing has changed since) the backup set/);
     await shop.visit('h1', 'data', 'after');
-    await shop.swarm('stack restore --yes shop');
+    await shop.swarm('stack restore --yes --target vault shop');
     assert.deepEqual(await shop.awaitNotes('h1', 'data'), ['old', 'before']);
     await collectWarnings();
   });
