@@ -109,7 +109,9 @@ test('a nightly x-backup: a lost host costs only the writes since the last defau
     writeFileSync(vault.address, '');
     assert.equal((await cluster.trySwarm('stack', 'backup', 'shop')).code, 1);
     const isAlerted = async (): Promise<boolean> =>
-      (await ntfy.messages()).some(({ title, text }) => /the backup of stack shop has failed/i.test(`${title} ${text}`));
+      (await ntfy.messages()).some(({ title, text }) =>
+        /the backup of stack shop has failed/i.test(`${title} ${text}`),
+      );
     await until('the alert arrives', isAlerted, { everyMs: 2000 });
   });
 });

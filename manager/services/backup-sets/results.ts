@@ -2,6 +2,7 @@
 import { must } from '../../../lib/assert.js';
 import { findUnfinishedRestore } from '../../../model/stack/backup-health.js';
 import { formatRecordName } from '../../../model/volume/host-folder.js';
+import { hasCurrentArchive } from '../../../model/volume/restorable.js';
 import type { MissingVolume } from '../../../proto/gen/swarm/v1/MissingVolume.js';
 import type { SetVolume, StackOperation, VolumeOperation } from '../../../proto/types.js';
 import { withBackupSetPolicy } from '../../data/backups/backup-plan.js';
@@ -60,11 +61,13 @@ export function collectVolumeResults(
     findUnfinishedRestore(getStackRecord(view, stack), listStackServices(view, stack), view.tasks)
   )
     suspectWarnings.unshift('a restore has not finished, so the volumes may have data from different times');
-  const { archived, others } = listVolumesWithoutDefault(view, stack);
-  const databases = archived.flatMap((volume) => {
-    const earlier = findEarlierBackup(view, volume, time);
+  // A default set has such a volume only if a WAL archive can take it to the set's moment.
+  const withoutDefault = listVolumesWithoutDefault(view, stack);
+  const databases = withoutDefault.flatMap((volume) => {
+    const earlier = hasCurrentArchive(volume) && findEarlierBackup(view, volume, time);
     return earlier ? { ...toBackupSetVolume(view, volume), backup: earlier.backup, bytes: earlier.bytes } : [];
   });
+  const others = withoutDefault.filter(({ id }) => !databases.some((database) => database.id === id));
   const set = {
     ...operation.set,
     uncovered: [

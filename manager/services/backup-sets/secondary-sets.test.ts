@@ -3,7 +3,7 @@ import test, { before } from 'node:test';
 import { HOUR, MINUTE, parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { FEATURE_LEVEL, LAST_RELEASE } from '../../../lib/version.js';
-import { isPartialSet } from '../../../model/stack/partial-set.js';
+import { isPartialSet, listMissingNames } from '../../../model/stack/partial-set.js';
 import { BUILT_IN_TARGET } from '../../../model/volume/built-in.js';
 import { makeBackupChoice } from '../../../proto/blank.js';
 import type { BackupChoiceInput } from '../../../proto/gen/swarm/v1/BackupChoice.js';
@@ -335,15 +335,26 @@ test('stack restore passes over a default set that lacks a volume with frequent 
   assert.match(warnings.join(), /the later default set \w+ from \S+ lacks shop_b/);
 });
 
-test('a default set has a database by its WAL archive, as of its own moment', async () => {
+/** Returns a stack with a first default set. Its volume "b" is a database whose WAL archive is in this repository. */
+async function openWithArchive(repository: string): Promise<DefaultWorld> {
   const world = await DefaultWorld.open({ a: 'h1' }, NIGHTLY);
   await world.deploy({ b: 'h1' }, { ...NIGHTLY, ...withOwn('b', { target: 'vault', method: 'postgres' }) });
   const [volume, now] = [world.cluster.volume('shop_b'), formatRfc3339(world.cluster.clock.now())];
   const archive = { has_base: true, generation: volume.generation, restorable_from: now, stored_until: now };
-  const stored = withBackupStatus(volume, { last_good_at: now, repository: '/backups/c/shop_b' });
+  const stored = withBackupStatus(volume, { last_good_at: now, repository });
   await world.cluster.change(buildVolumeUpdate(withArchive(stored, archive)));
   await world.write('first');
   await world.pass(3 * MINUTE);
+  return world;
+}
+
+test('a default set says that it lacks a database whose archive is still in a former target', async () => {
+  const [set] = await listSets(await openWithArchive('/former/c/shop_b'));
+  assert.deepEqual(listMissingNames(set!), ['shop_b']);
+});
+
+test('a default set has a database by its WAL archive, as of its own moment', async () => {
+  const world = await openWithArchive('/backups/c/shop_b');
   const [set] = await listSets(world);
   const caller = { ...world.cluster.options, callNode: withBuiltInTarget(world.cluster.store, world.nodes.call) };
   const { volumes } = await world.sets.answer(

@@ -3,10 +3,9 @@ import { replacesDefaultBackups } from '../../../model/stack/backup.js';
 import { isPartialSet } from '../../../model/stack/partial-set.js';
 import { getVolumeActivity } from '../../../model/volume/activity.js';
 import { isBackupReachable } from '../../../model/volume/built-in.js';
-import { hasCurrentArchive } from '../../../model/volume/restorable.js';
 import type { RestoreStackRequest } from '../../../proto/gen/swarm/v1/RestoreStackRequest.js';
 import type { BackupSet, Volume } from '../../../proto/types.js';
-import { getSourceView, isDefaultBackupView, findSetPolicy } from '../../rules/volumes/default-backup-view.js';
+import { findSetPolicy, isDefaultBackupView } from '../../rules/volumes/default-backup-view.js';
 import type { StoreView } from '../../store/types.js';
 
 /** Returns the stored record, if the volume's default backups are secondary. */
@@ -35,16 +34,14 @@ export const wasAcceptedSince = (view: StoreView, { id, backup_status }: Volume)
 
 /**
  * Returns the stored records of the volumes that the sets of the stack's `x-backup` have, but that get no default
- * backups. A default set has those in `archived` by their WAL archive, and lacks the `others`.
+ * backups.
  */
-export function listVolumesWithoutDefault(view: StoreView, stack: string): { archived: Volume[]; others: Volume[] } {
-  const source = getSourceView(view);
-  const isSecondary = isDefaultBackupView(view) && Boolean(source.stackBackups.get(stack)?.secondary);
-  const volumes = (isSecondary ? [...source.volumes.values()] : []).filter(
+export function listVolumesWithoutDefault(view: StoreView, stack: string): Volume[] {
+  if (!isDefaultBackupView(view) || !view.source.stackBackups.get(stack)?.secondary) return [];
+  return [...view.source.volumes.values()].filter(
     ({ stacks, has_data, has_driver, policy: { backup } }) =>
       stacks.includes(stack) && has_data && !has_driver && backup && replacesDefaultBackups(backup),
   );
-  return { archived: volumes.filter(hasCurrentArchive), others: volumes.filter((each) => !hasCurrentArchive(each)) };
 }
 
 /**
