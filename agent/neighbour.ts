@@ -4,7 +4,7 @@
  * to an unreachable node, the kernel keeps this rate, and notices a repaired connection up to a second late.
  */
 import { isIP } from 'node:net';
-import { SwarmError } from '../lib/errors.js';
+import { ignoreSwarmError } from '../lib/errors.js';
 import { parseAddr } from '../proto/rpc/address.js';
 import type { CommandRunner } from './network/commands.js';
 
@@ -15,9 +15,5 @@ import type { CommandRunner } from './network/commands.js';
 export async function flushNeighbour(commands: CommandRunner, addr: string): Promise<void> {
   const { host } = parseAddr(addr);
   if (isIP(host) === 0) return;
-  try {
-    await commands.run(['ip', 'neigh', 'flush', 'to', host, 'nud', 'incomplete']);
-  } catch (error) {
-    if (!(error instanceof SwarmError)) throw error;
-  }
+  await commands.run(['ip', 'neigh', 'flush', 'to', host, 'nud', 'incomplete']).catch(ignoreSwarmError);
 }

@@ -3,7 +3,7 @@
  * `swarm [noun] verb`, such as `swarm service ls`.
  */
 import { Command } from 'commander';
-import { SwarmError } from '../lib/errors.js';
+import { ignoreSwarmError } from '../lib/errors.js';
 import type { ServiceSpec } from '../proto/gen/swarm/v1/ServiceSpec.js';
 import { formatTaskName } from '../model/task/name.js';
 import type { App } from './app.js';
@@ -116,12 +116,8 @@ async function listCandidates(
  */
 async function suggestNames(app: App, parameterName: string): Promise<string[]> {
   const kinds = OBJECT_KINDS.filter((kind) => new RegExp(`\\b${kind}\\b`).test(parameterName));
-  try {
-    return (await Promise.all(kinds.map((kind) => listObjectNames(app, kind)))).flat().filter(isSafeSuggestion);
-  } catch (error) {
-    if (error instanceof SwarmError) return [];
-    throw error;
-  }
+  const names = await Promise.all(kinds.map((kind) => listObjectNames(app, kind))).catch(ignoreSwarmError);
+  return names?.flat().filter(isSafeSuggestion) ?? [];
 }
 
 /**

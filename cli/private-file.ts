@@ -4,6 +4,7 @@ import { open, realpath, rename, rm, stat, type FileHandle } from 'node:fs/promi
 import { dirname } from 'node:path';
 import { swarmError } from '../lib/errors.js';
 import { toFileError } from '../lib/files.js';
+import { ignoreSystemCodes } from '../lib/system-errors.js';
 
 const OWNER_ONLY = 0o600;
 
@@ -34,10 +35,7 @@ export async function writePrivateFile(path: string, content: Uint8Array | strin
  * file would break the host.
  */
 async function resolveDestination(path: string, alternative: string): Promise<string> {
-  const stats = await stat(path).catch((error: NodeJS.ErrnoException) => {
-    if (error.code === 'ENOENT') return undefined;
-    throw error;
-  });
+  const stats = await stat(path).catch(ignoreSystemCodes('ENOENT'));
   if (!stats) return path;
   if (stats.isFile()) return realpath(path);
   const detail = stats.isDirectory()

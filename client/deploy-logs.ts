@@ -1,4 +1,4 @@
-import { SwarmError } from '../lib/errors.js';
+import { ignoreSwarmError } from '../lib/errors.js';
 import type { ObservedState } from '../model/convergence/observed.js';
 import { isRevisionInProgress } from '../model/revision/stack-history.js';
 import { formatRehearsalStackName } from '../model/stack/backup.js';
@@ -46,10 +46,8 @@ export class DeployLogs {
     };
     const context = { cluster, call: { ...call, signal: controller.signal }, clock, random };
     const watching = watchUntil(context, { serviceIds: [], stack: formatRehearsalStackName(stack), evaluate });
-    void watching.catch((error: unknown) => {
-      // The deploy's own watch reports a lost connection.
-      if (!(error instanceof SwarmError)) throw error;
-    });
+    // The deploy's own watch reports a lost connection.
+    void watching.catch(ignoreSwarmError);
     return controller;
   }
 }

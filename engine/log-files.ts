@@ -2,6 +2,7 @@
 import { readdir, rm, stat, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
 import { limits } from '../lib/limits.js';
+import { ignoreSystemCodes } from '../lib/system-errors.js';
 import type { EngineClient } from './client.js';
 import { SERVICE_NAME_LABEL } from './labels.js';
 import { isTaskContainer, getPrimaryName, type ListedContainer } from './own-containers.js';
@@ -37,9 +38,7 @@ const LOG_FILE = /^(\w+-json|container|container-cached)\.log(\.\d+(\.gz)?)?$/;
 const isCurrentFile = (path: string): boolean => path.endsWith('.log');
 
 /** Files come and go with their containers, and an engine on another host has none here. */
-function ignoreMissing(error: NodeJS.ErrnoException): undefined {
-  if (error.code !== 'ENOENT') throw error;
-}
+const ignoreMissing = ignoreSystemCodes('ENOENT');
 
 export function findContainerTask(container: Pick<ListedContainer, 'Names' | 'Labels'>): ContainerLog['task'] {
   if (!isTaskContainer(container)) return undefined;

@@ -81,6 +81,38 @@ export function hasCode(error: unknown, code: ErrorCode): boolean {
   return error instanceof SwarmError && error.code === code;
 }
 
+/** An error handler that ignores a SwarmError. It rethrows all other errors, which are bugs. */
+export function ignoreSwarmError(error: unknown): undefined {
+  if (!(error instanceof SwarmError)) throw error;
+}
+
+/** Returns an error handler that ignores errors with these codes, and rethrows all others. */
+export function ignoreCodes(...codes: ErrorCode[]): (error: unknown) => undefined {
+  return (error) => {
+    if (!codes.some((code) => hasCode(error, code))) throw error;
+  };
+}
+
+/** Returns the result of a synchronous `call`, or undefined if it throws an error that `ignore` does not rethrow. */
+export function tryCall<Result>(call: () => Result, ignore = ignoreSwarmError): Result | undefined {
+  try {
+    return call();
+  } catch (error) {
+    return ignore(error);
+  }
+}
+
+/** Returns the SwarmError that a synchronous `call` throws, or undefined if it succeeds. */
+export function findSwarmError(call: () => unknown): SwarmError | undefined {
+  try {
+    call();
+    return undefined;
+  } catch (error) {
+    if (error instanceof SwarmError) return error;
+    throw error;
+  }
+}
+
 /** Returns the message of any thrown value. */
 export function getErrorMessage(error: unknown): string {
   return error instanceof Error ? error.message : String(error);

@@ -8,6 +8,7 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { assert, must } from './assert.js';
+import { ignoreSystemCodes } from './system-errors.js';
 
 const FOOTER_BYTES = 48;
 const MAGIC = 0xdb4775248b80fb57n;
@@ -16,10 +17,7 @@ const SNAPPY = 1;
 
 /** Returns a description of the damage, or undefined. A missing folder has no damage. */
 export async function findDamagedTable(dir: string): Promise<string | undefined> {
-  const names = await readdir(dir).catch((error: unknown) => {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
-    throw error;
-  });
+  const names = (await readdir(dir).catch(ignoreSystemCodes('ENOENT'))) ?? [];
   for (const name of names.filter((name) => /\.(ldb|sst)$/.test(name)))
     if (!isTableIntact(await readFile(join(dir, name))) && !(await isAbandoned(dir, name)))
       return `the file ${name} is damaged`;

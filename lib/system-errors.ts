@@ -13,6 +13,13 @@ export function trySystemCall<Result, Fallback>(
   }
 }
 
+/** Returns an error handler that ignores system errors with these codes, such as ENOENT, and rethrows all others. */
+export function ignoreSystemCodes(...codes: string[]): (error: unknown) => undefined {
+  return (error) => {
+    if (!codes.includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
+  };
+}
+
 /** Whether the process or the host could not open another file. LevelDB's errors contain only the system's text. */
 export function isOutOfFiles(error: unknown): boolean {
   for (let current = error; current instanceof Error; current = current.cause) {

@@ -11,6 +11,7 @@ import { getErrorMessage, SwarmError, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
 import { Mutex } from '../../lib/mutex.js';
+import { ignoreSystemCodes } from '../../lib/system-errors.js';
 import type { FileMount } from '../engine/config/mounts.js';
 import type { TaskFile } from './task-files.js';
 import { systemTmpfs, type Tmpfs } from './tmpfs.js';
@@ -130,13 +131,7 @@ async function listNames(folder: string): Promise<string[]> {
   return (await exists(folder)) ? readdir(folder) : [];
 }
 async function exists(path: string): Promise<boolean> {
-  try {
-    await stat(path);
-    return true;
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return false;
-    throw error;
-  }
+  return (await stat(path).catch(ignoreSystemCodes('ENOENT'))) !== undefined;
 }
 async function computeFolderSize(folder: string): Promise<number> {
   let size = 0;

@@ -8,6 +8,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { constants } from 'node:os';
 import { sleep, type Clock, type Millis } from '../../lib/clock.js';
+import { tryCall } from '../../lib/errors.js';
+import { ignoreSystemCodes } from '../../lib/system-errors.js';
 
 type Signal = 'SIGTERM' | 'SIGKILL';
 
@@ -71,11 +73,5 @@ function listGroupMembers(group: number): GroupMember[] {
 const sendSignal = (pid: number, signal: NodeJS.Signals): void =>
   void ignoreMissingProcess(() => process.kill(pid, signal));
 
-function ignoreMissingProcess<T>(action: () => T): T | undefined {
-  try {
-    return action();
-  } catch (error) {
-    if (['ENOENT', 'ESRCH'].includes((error as NodeJS.ErrnoException).code ?? '')) return undefined;
-    throw error;
-  }
-}
+const ignoreMissingProcess = <T>(action: () => T): T | undefined =>
+  tryCall(action, ignoreSystemCodes('ENOENT', 'ESRCH'));

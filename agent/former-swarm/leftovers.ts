@@ -2,7 +2,7 @@
 import { isDefaultDockerSocket } from '../../engine/docker-socket.js';
 import { NETWORK_LABEL, NODE_LABEL } from '../../engine/labels.js';
 import { classifyOwnContainer } from '../../engine/own-containers.js';
-import { hasCode } from '../../lib/errors.js';
+import { ignoreCodes } from '../../lib/errors.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { formatShortList } from '../../lib/short-list.js';
 import type { ContainerSummary, Engine } from '../engine/engine.js';
@@ -69,12 +69,8 @@ async function inspectLeftover(
   container: ContainerSummary,
 ): Promise<FormerSwarmLeftovers['containers']> {
   const { id, name } = container;
-  try {
-    return [{ id, name, isRunning: (await engine.inspectContainer(id)).state === 'running' }];
-  } catch (error) {
-    if (hasCode(error, 'CONTAINER_NOT_FOUND')) return [];
-    throw error;
-  }
+  const details = await engine.inspectContainer(id).catch(ignoreCodes('CONTAINER_NOT_FOUND'));
+  return details ? [{ id, name, isRunning: details.state === 'running' }] : [];
 }
 
 async function listNetworksInUse(engine: Engine, containerIds: readonly string[]): Promise<string[]> {

@@ -7,6 +7,7 @@
  */
 import { mkdir, readdir, readFile, rmdir, writeFile } from 'node:fs/promises';
 import { sleep, type Clock, type Millis } from '../../lib/clock.js';
+import { ignoreSystemCodes } from '../../lib/system-errors.js';
 
 /** The cgroup of a container, in the hierarchy that has the freezer. */
 export interface FreezerCgroup {
@@ -55,7 +56,7 @@ export class Freezer {
   async prepare(): Promise<void> {
     await this.release();
     // `recursive` would create the cgroup of a container that has exited, and nobody would remove it.
-    await mkdir(this.#child).catch(ignoreCode('EEXIST'));
+    await mkdir(this.#child).catch(ignoreSystemCodes('EEXIST'));
     await writeFile(this.thawCommand.file, this.#interface.freeze);
   }
 
@@ -113,7 +114,7 @@ async function moveProcesses(from: string, to: string, signal?: AbortSignal): Pr
     if (pids.length === 0) return;
     for (const pid of pids) {
       signal?.throwIfAborted();
-      await writeFile(`${to}/cgroup.procs`, pid, { flag: 'r+' }).catch(ignoreCode('ESRCH'));
+      await writeFile(`${to}/cgroup.procs`, pid, { flag: 'r+' }).catch(ignoreSystemCodes('ESRCH'));
       moved.add(pid);
     }
   }
@@ -126,10 +127,4 @@ export const isGone = (error: unknown): boolean =>
 export function ignoreGone(error: unknown): undefined {
   if (isGone(error)) return undefined;
   throw error;
-}
-
-function ignoreCode(code: string): (error: NodeJS.ErrnoException) => void {
-  return (error) => {
-    if (error.code !== code) throw error;
-  };
 }

@@ -5,6 +5,7 @@
 import { constants } from 'node:fs';
 import { open, type FileHandle } from 'node:fs/promises';
 import { pauseBulkWork } from '../../lib/bulk-throttle.js';
+import { ignoreSystemCodes } from '../../lib/system-errors.js';
 import type { PassOptions } from './tools.js';
 
 const { O_RDONLY, O_RDWR, O_CREAT, O_NONBLOCK } = constants;
@@ -36,10 +37,7 @@ export async function withVolumeFile<Result>(
   return stats.isFile() ? await use(file, stats.size) : undefined;
 }
 
-function ignoreReplaced(error: NodeJS.ErrnoException): undefined {
-  if (['ENOENT', 'ENOTDIR', 'ELOOP', 'ENXIO', 'EACCES'].includes(error.code ?? '')) return undefined;
-  throw error;
-}
+const ignoreReplaced = ignoreSystemCodes('ENOENT', 'ENOTDIR', 'ELOOP', 'ENXIO', 'EACCES');
 
 async function patchContent(
   from: FileHandle,

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { link, mkdir, open, readdir, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { readDiskSpace } from '../../lib/disk.js';
-import { hasCode, swarmError } from '../../lib/errors.js';
+import { ignoreCodes, swarmError, tryCall } from '../../lib/errors.js';
 import { toFileError } from '../../lib/files.js';
 import type { Log } from '../../lib/log.js';
 import { Mutex } from '../../lib/mutex.js';
@@ -82,12 +82,7 @@ async function readHeader(path: string): Promise<BackupHeader | undefined> {
   if (!existsSync(path)) return undefined;
   await using file = await open(path);
   const { buffer, bytesRead } = await file.read(Buffer.alloc(HEAD_BYTES_MAX));
-  try {
-    return peekBackupHeader(buffer.subarray(0, bytesRead), path);
-  } catch (error) {
-    if (hasCode(error, 'BACKUP_FOREIGN')) return undefined;
-    throw error;
-  }
+  return tryCall(() => peekBackupHeader(buffer.subarray(0, bytesRead), path), ignoreCodes('BACKUP_FOREIGN'));
 }
 
 /** After a failure or a power cut, the file has its old content or all of the new one. */

@@ -4,7 +4,7 @@
  * socket, and PROXY_SILENT that a response was late or incomplete.
  */
 import { sleep, type Clock, type Millis } from '../../lib/clock.js';
-import { hasCode, swarmError } from '../../lib/errors.js';
+import { hasCode, ignoreCodes, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { parseStartFailure, parseWorkerPids } from './command-output.js';
 import type { MasterSocketFile } from './folder.js';
@@ -86,13 +86,8 @@ export class HaproxyMaster {
    * Returns undefined if the worker does not respond. An old worker may exit at any moment, which must not hide the
    * other workers.
    */
-  async #readWorker(pid: number): Promise<HaproxyWorker | undefined> {
-    try {
-      return await HaproxyWorker.read(this.#send, pid, this.#clock);
-    } catch (error) {
-      if (hasCode(error, 'PROXY_SILENT')) return undefined;
-      throw error;
-    }
+  #readWorker(pid: number): Promise<HaproxyWorker | undefined> {
+    return HaproxyWorker.read(this.#send, pid, this.#clock).catch(ignoreCodes('PROXY_SILENT'));
   }
 
   readonly #send: SendCommand = (line) => createCommandSender(this.#socket.path, this.#clock)(line);

@@ -7,7 +7,7 @@
  * While a service has no task, its backend "holds" requests, that is, lets them wait in its backup server WAITING_ROOM.
  */
 import type { Clock, Millis } from '../../lib/clock.js';
-import { hasCode, swarmError } from '../../lib/errors.js';
+import { ignoreCodes, swarmError } from '../../lib/errors.js';
 import type { TaskConnection } from './reset-connections.js';
 import {
   parseServerConnections,
@@ -192,11 +192,8 @@ export class HaproxyWorker {
     const rows = await this.#readStats('-1', BACKEND_ROWS + SERVER_ROWS, `; ${this.#commandPrefix}clear counters all`);
     const before = this.#lastOutcomeCounters;
     if (!before) return { rows, cuts: this.#cuts.splice(0) };
-    const current = await this.#readOutcomeCounters().catch((error: unknown) => {
-      // The rows of a worker that has just exited still count.
-      if (hasCode(error, 'PROXY_SILENT') || hasCode(error, 'PROXY_GONE')) return undefined;
-      throw error;
-    });
+    // The rows of a worker that has just exited still count.
+    const current = await this.#readOutcomeCounters().catch(ignoreCodes('PROXY_SILENT', 'PROXY_GONE'));
     this.#lastOutcomeCounters = current ?? before;
     return { rows, cuts: this.#cuts.splice(0), outcomes: current ? subtractOutcomes(current, before) : new Map() };
   }

@@ -8,6 +8,7 @@ import { createHash } from 'node:crypto';
 import { constants, type Stats } from 'node:fs';
 import * as fs from 'node:fs/promises';
 import type { Millis } from '../../lib/clock.js';
+import { ignoreSystemCodes } from '../../lib/system-errors.js';
 import {
   BINARY_PROBE_BYTES,
   joinPath,
@@ -42,10 +43,7 @@ interface PutOptions {
 }
 
 /** Ignores the errors for a path that does not exist, or that has a file or a link in place of a folder. */
-function ignoreAbsent(error: NodeJS.ErrnoException): undefined {
-  if (error.code === 'ENOENT' || error.code === 'ENOTDIR' || error.code === 'ELOOP') return undefined;
-  throw error;
-}
+const ignoreAbsent = ignoreSystemCodes('ENOENT', 'ENOTDIR', 'ELOOP');
 
 const toFdPath = ({ fd }: fs.FileHandle, name: string): string => `/proc/self/fd/${fd}/${name}`;
 

@@ -5,6 +5,7 @@ import type { Clock } from '../../lib/clock.js';
 import { getErrorMessage } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
 import { Mutex } from '../../lib/mutex.js';
+import { ignoreSystemCodes } from '../../lib/system-errors.js';
 import { allowsWriting, isTimeZoneMount } from '../../model/access/host-uses.js';
 import { coversShare, formatPathShare } from '../../model/access/shares.js';
 import { arePathsNested } from '../../model/directories/directory.js';
@@ -12,7 +13,7 @@ import { cleanPath } from '../../model/host-paths/entries.js';
 import { normalizeCapability } from '../../model/service/capabilities.js';
 import type { Confinement, ContainerSpec, Mount, Task } from '../../proto/types.js';
 import { LINK_PROBE, PathInspector } from '../host-paths/path-inspector.js';
-import { createLinkError, createPathError, followLinks, ignoreCode, isBelowAny } from './links.js';
+import { createLinkError, createPathError, followLinks, isBelowAny } from './links.js';
 import { getPinsFolder, PinStore, type PinRequest } from './pins.js';
 
 export interface SharedFolderGuardOptions {
@@ -44,7 +45,7 @@ export class SharedFolderGuard {
 
   /** Tasks may start before a manager has sent the folders again. */
   async load(): Promise<void> {
-    const saved = await readFile(this.#file, 'utf8').catch(ignoreCode('ENOENT'));
+    const saved = await readFile(this.#file, 'utf8').catch(ignoreSystemCodes('ENOENT'));
     this.#folders = saved?.split('\n').filter(Boolean) ?? [];
   }
 
@@ -96,7 +97,7 @@ export class SharedFolderGuard {
     const { stateDir, tasksDir } = this.#options;
     const own = await Promise.all(
       [engineFolder, stateDir, dirname(tasksDir), getPinsFolder(tasksDir)].map(
-        async (folder) => (await realpath(folder).catch(ignoreCode('ENOENT'))) ?? folder,
+        async (folder) => (await realpath(folder).catch(ignoreSystemCodes('ENOENT'))) ?? folder,
       ),
     );
     for (const path of paths) {

@@ -3,6 +3,7 @@ import { constants } from 'node:fs';
 import { lstat, mkdir, open, readlink, type FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
+import { ignoreSystemCodes } from '../../lib/system-errors.js';
 import { isWithin } from '../../model/host-paths/binds.js';
 import { ignoreVanished } from '../volumes/tree.js';
 
@@ -32,12 +33,12 @@ export async function openWithoutLinks(path: string, { creates = false } = {}): 
     reached = join(reached, name);
     // Node.js has no openat(2).
     const entry = `/proc/self/fd/${parent.fd}/${name}`;
-    if (creates) await mkdir(entry, 0o755).catch(ignoreCode('EEXIST'));
+    if (creates) await mkdir(entry, 0o755).catch(ignoreSystemCodes('EEXIST'));
     const flags = O_PATH | constants.O_NOFOLLOW;
     // Only O_DIRECTORY makes an automounter mount.
     const opened =
-      (await open(entry, flags | constants.O_DIRECTORY).catch(ignoreCode('ENOTDIR', 'ENOENT'))) ??
-      (await open(entry, flags).catch(ignoreCode('ENOTDIR', 'ENOENT')));
+      (await open(entry, flags | constants.O_DIRECTORY).catch(ignoreSystemCodes('ENOTDIR', 'ENOENT'))) ??
+      (await open(entry, flags).catch(ignoreSystemCodes('ENOTDIR', 'ENOENT')));
     if (!opened) throw createPathError(path, `${reached} does not exist on its node`);
     const stats = await opened.stat();
     if (!stats.isDirectory() && !stats.isFile()) {
@@ -49,13 +50,6 @@ export async function openWithoutLinks(path: string, { creates = false } = {}): 
   }
   return handle;
 }
-
-export const ignoreCode =
-  (...codes: string[]) =>
-  (error: NodeJS.ErrnoException): undefined => {
-    if (!codes.includes(error.code ?? '')) throw error;
-    return undefined;
-  };
 
 /**
  * Follows links as the engine does for a mount, and returns undefined for a loop. `links` has each link by its real

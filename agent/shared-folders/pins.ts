@@ -5,9 +5,10 @@ import { mkdir, readdir, readFile, realpath, rmdir, writeFile, type FileHandle }
 import { dirname, join, parse } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { getErrorMessage, SwarmError } from '../../lib/errors.js';
+import { ignoreSystemCodes } from '../../lib/system-errors.js';
 import { isWithin } from '../../model/host-paths/binds.js';
 import { parseMountInfo, type MountEntry } from '../host-paths/mount-table.js';
-import { createPathError, ignoreCode, openWithoutLinks } from './links.js';
+import { createPathError, openWithoutLinks } from './links.js';
 
 export interface PinRequest {
   /** Clean and absolute. */
@@ -64,21 +65,21 @@ export class PinStore {
 
   /** Containers keep their own mounts. Idempotent. */
   async release(owner: string): Promise<void> {
-    const folder = await realpath(join(this.#folder, owner)).catch(ignoreCode('ENOENT'));
+    const folder = await realpath(join(this.#folder, owner)).catch(ignoreSystemCodes('ENOENT'));
     if (folder === undefined) return;
     if ((await listMountsWithin(folder)).length > 0) {
       // A peer would pass the unmount on to the file systems that the host has mounted in the shared folder.
       await runMountTool('mount', ['--make-rprivate', folder]);
       await runMountTool('umount', ['--lazy', folder]);
     }
-    await rmdir(folder).catch(ignoreCode('ENOENT'));
+    await rmdir(folder).catch(ignoreSystemCodes('ENOENT'));
   }
 
   /** Releases the pins of all other owners. */
   async sweep(kept: ReadonlySet<string>): Promise<void> {
-    for (const owner of (await readdir(this.#folder).catch(ignoreCode('ENOENT'))) ?? [])
+    for (const owner of (await readdir(this.#folder).catch(ignoreSystemCodes('ENOENT'))) ?? [])
       if (!kept.has(owner)) await this.release(owner);
-    if (kept.size === 0) await rmdir(this.#folder).catch(ignoreCode('ENOENT'));
+    if (kept.size === 0) await rmdir(this.#folder).catch(ignoreSystemCodes('ENOENT'));
   }
 }
 

@@ -4,7 +4,7 @@
  * If that fails, or the registry does not answer, the node uses the image that it has. If the node lacks an image with
  * a digest, it can use a copy of that image from another node.
  */
-import { hasCode, SwarmError, swarmError } from '../../lib/errors.js';
+import { hasCode, ignoreCodes, SwarmError, swarmError } from '../../lib/errors.js';
 import { toImageCopyName } from '../../model/image/pulled.js';
 import { isNameTaken } from '../engine/docker-errors.js';
 import type { ContainerDetails, ContainerConfig, Engine } from '../engine/engine.js';
@@ -81,7 +81,7 @@ async function createWithPull(
     return await createFromLocalImage(deps, config);
   } catch (error) {
     const existing = hasCode(error, 'ENGINE_REFUSED')
-      ? await findExistingContainer(deps.engine, config.name)
+      ? await deps.engine.inspectContainer(config.name).catch(ignoreCodes('CONTAINER_NOT_FOUND'))
       : undefined;
     if (existing) return { container: existing, note: '', warning: '' };
     if (isNameTaken(error))
@@ -178,19 +178,6 @@ async function createWithoutRegistry(
     return { ...created, note: `, with this node's own ${local}: no registry answers for ${config.Image}` };
   } catch (error) {
     if (hasCode(error, 'IMAGE_NOT_FOUND')) throw pullError;
-    throw error;
-  }
-}
-
-/**
- * Finds the container that an earlier call created, if swarmd or the engine stopped before the response arrived. The
- * container's name contains the task's id.
- */
-async function findExistingContainer(engine: Engine, name: string): Promise<ContainerDetails | undefined> {
-  try {
-    return await engine.inspectContainer(name);
-  } catch (error) {
-    if (hasCode(error, 'CONTAINER_NOT_FOUND')) return undefined;
     throw error;
   }
 }

@@ -1,5 +1,5 @@
 /** Removes a task's container, after saving what outlasts it: its logs, its anonymous volumes and SQLite's logs. */
-import { hasCode } from '../../lib/errors.js';
+import { ignoreCodes } from '../../lib/errors.js';
 import type { Task } from '../../proto/types.js';
 import type { Engine } from '../engine/engine.js';
 import type { TaskLogs } from '../kept-logs/kept-logs.js';
@@ -19,11 +19,7 @@ export interface RemovalHooks {
 
 /** Stops a container with its grace period. */
 export async function stopContainerIfExists(engine: Engine, id: string): Promise<void> {
-  try {
-    await engine.stopContainer(id);
-  } catch (error) {
-    if (!hasCode(error, 'CONTAINER_NOT_FOUND')) throw error;
-  }
+  await engine.stopContainer(id).catch(ignoreCodes('CONTAINER_NOT_FOUND'));
 }
 
 export async function removeTaskContainer(

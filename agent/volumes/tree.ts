@@ -4,6 +4,7 @@ import type { BigIntStats } from 'node:fs';
 import { lstat, readdir } from 'node:fs/promises';
 import { throttleBulk } from '../../lib/bulk-throttle.js';
 import { swarmError } from '../../lib/errors.js';
+import { ignoreSystemCodes } from '../../lib/system-errors.js';
 
 /**
  * A relative path that begins with ".". It is decoded as Latin-1 (one character per byte), since a file name may not be
@@ -58,10 +59,7 @@ export const throttlePass = <Item>(items: AsyncIterable<Item>, isLastPass: boole
   isLastPass ? items : throttleBulk(items);
 
 /** Ignores the errors for a path that has vanished, since tasks remove and replace files while they are read. */
-export function ignoreVanished(error: NodeJS.ErrnoException): undefined {
-  if (error.code === 'ENOENT' || error.code === 'ENOTDIR') return undefined;
-  throw error;
-}
+export const ignoreVanished = ignoreSystemCodes('ENOENT', 'ENOTDIR');
 
 /** Rethrows a file system error as MOVE_FILES_FAILED, and any other error unchanged. */
 export function rethrowFileError(error: unknown): never {

@@ -6,7 +6,7 @@ import { existsSync } from 'node:fs';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import type { DeployContext } from '../../client/context.js';
 import { matchSealedValues } from '../../client/stack/local-values.js';
-import { SwarmError } from '../../lib/errors.js';
+import { tryCall } from '../../lib/errors.js';
 import { DEFAULT_ENV_FILE, formatVariableName, isCommandVariable } from '../../model/variables/names.js';
 import type { VariableFinding } from '../../proto/gen/swarm/v1/VariableFinding.js';
 import type { ServiceBuild } from '../../stackfiles/builds.js';
@@ -43,12 +43,7 @@ export function listBundledKeys(builds: readonly ServiceBuild[], path: string, k
 }
 
 function readValues(io: Io, path: string): Map<string, string> | undefined {
-  try {
-    return parseDotenv(io.readFile(path), {}).variables;
-  } catch (error) {
-    if (error instanceof SwarmError) return undefined;
-    throw error;
-  }
+  return tryCall(() => parseDotenv(io.readFile(path), {}).variables);
 }
 
 /** If nothing in the stack files uses a variable, only the app can have read it, as with the package dotenv. */

@@ -1,4 +1,4 @@
-import { hasCode } from '../../lib/errors.js';
+import { ignoreCodes } from '../../lib/errors.js';
 import type { Task } from '../../proto/types.js';
 import type { App } from '../app.js';
 import { listTasks } from './shared.js';
@@ -7,11 +7,8 @@ import { listTasks } from './shared.js';
 export async function listTasksOfServices(app: App, serviceIds: Iterable<string>): Promise<Task[]> {
   const tasks: Task[] = [];
   for (const id of new Set(serviceIds)) {
-    try {
-      tasks.push(...(await listTasks(app, { filters: { service: { values: [id] } } })));
-    } catch (error) {
-      if (!hasCode(error, 'NOT_FOUND')) throw error;
-    }
+    const found = await listTasks(app, { filters: { service: { values: [id] } } }).catch(ignoreCodes('NOT_FOUND'));
+    tasks.push(...(found ?? []));
   }
   return tasks;
 }

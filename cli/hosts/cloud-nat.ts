@@ -3,7 +3,7 @@
  * user's own SSH connection.
  */
 import { isIP } from 'node:net';
-import { SwarmError } from '../../lib/errors.js';
+import { ignoreSwarmError } from '../../lib/errors.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { isPrivateAddress } from '../../model/dns/addresses.js';
 import { DATA_PATH_PORT_DEFAULT, getWireguardPort } from '../../model/network/encryption.js';
@@ -48,10 +48,5 @@ export async function listNatWarnings({ advertised, dataPathPort, ssh, env }: Na
 
 /** Returns "" on errors: the swarm already exists at this point, so a broken connection must not fail the command. */
 async function readSshConnection(ssh: Pick<SshHost, 'run'>): Promise<string> {
-  try {
-    return (await ssh.run('echo "$SSH_CONNECTION"')).stdout;
-  } catch (error) {
-    if (error instanceof SwarmError) return '';
-    throw error;
-  }
+  return (await ssh.run('echo "$SSH_CONNECTION"').catch(ignoreSwarmError))?.stdout ?? '';
 }

@@ -1,5 +1,5 @@
 /** Finds where the dialect of env files gives a stack other values than its user or its databases expect. */
-import { SwarmError } from '../../lib/errors.js';
+import { ignoreSwarmError } from '../../lib/errors.js';
 import { formatShortList } from '../../lib/short-list.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { listLocalVolumes } from '../../model/service/local-volumes.js';
@@ -51,9 +51,8 @@ export async function describeRereadValues(context: Context, planned: PlannedSta
 async function findEarlierVolumes({ cluster, call }: Context, specs: readonly ServiceSpec[]): Promise<string[]> {
   const volumes = [...new Set(specs.flatMap(({ task_template }) => listLocalVolumes(task_template)))];
   if (volumes.length === 0) return [];
-  const found = await cluster.findComposeProjects({ volumes, is_quick: true }, call).catch((error: unknown) => {
-    if (!(error instanceof SwarmError)) throw error; // a SwarmError means that the caller's role may not ask
-  });
+  // A SwarmError means that the caller's role may not ask.
+  const found = await cluster.findComposeProjects({ volumes, is_quick: true }, call).catch(ignoreSwarmError);
   const ofCompose = found?.projects.flatMap((project) => project.volumes.map(({ name }) => name)) ?? [];
   return found?.existing_volumes.filter((name) => !ofCompose.includes(name)) ?? [];
 }

@@ -3,7 +3,7 @@
  * removes the tasks, and a CI job has only this output.
  */
 import { parseTime, formatRfc3339, type Clock, type Millis } from '../../lib/clock.js';
-import { SwarmError } from '../../lib/errors.js';
+import { ignoreSwarmError } from '../../lib/errors.js';
 import { collectItems } from '../../lib/listing.js';
 import { runWithTimeout } from '../../lib/timeout.js';
 import type { ClusterAccess } from '../../model/cluster-access.js';
@@ -44,8 +44,8 @@ export async function fetchFailedTaskLogs(
   failure: DeployFailureInfo,
 ): Promise<TaskLogTail[]> {
   const read = async (spec: ServiceSpec): Promise<TaskLogTail | undefined> =>
-    (await ignoreSwarmError(readFromTask(access, spec, failure))) ??
-    (await ignoreSwarmError(readFromTimeline(access, spec, failure)));
+    (await readFromTask(access, spec, failure).catch(ignoreSwarmError)) ??
+    (await readFromTimeline(access, spec, failure).catch(ignoreSwarmError));
   // Skips scheduled (cron) jobs. Reads the others concurrently, since a rollback may be removing their tasks.
   const tails = await Promise.all(specs.filter(({ schedule }) => schedule === '').map(read));
   return tails.filter((tail) => tail !== undefined);
@@ -74,17 +74,11 @@ export async function fetchRehearsalLogs(
     const lines = responses.flatMap((response) => (response.lines ?? []).map(decodeLogLine));
     return lines.length > 0 ? { name, lines: lines.toReversed() } : undefined;
   };
-  const tail = await ignoreSwarmError(read());
+  const tail = await read().catch(ignoreSwarmError);
   return tail ? [tail] : [];
 }
 
 export const decodeLogLine = ({ data = '' }: LogLineInput): string => Buffer.from(data).toString().trimEnd();
-
-const ignoreSwarmError = (reading: Promise<TaskLogTail | undefined>): Promise<TaskLogTail | undefined> =>
-  reading.catch((error: unknown) => {
-    if (!(error instanceof SwarmError)) throw error;
-    return undefined;
-  });
 
 /**
  * For a job, returns its newest task unless that completed. For a service, returns a task that has crashed, or else a

@@ -3,7 +3,7 @@
  * the fallback for a deploy that cannot be stored as a revision in the stack's history. Normally the leader does the
  * same work (manager/services/deploys/steps.ts).
  */
-import { hasCode } from '../../lib/errors.js';
+import { ignoreCodes } from '../../lib/errors.js';
 import { isJob } from '../../model/service/mode.js';
 import { computePortWaits } from '../../model/stack/port-order.js';
 import type { Service } from '../../proto/types.js';
@@ -80,6 +80,4 @@ async function applyServiceOperation(
 }
 
 /** Ignores the error if another user has already removed the object. */
-function ignoreNotFound(error: unknown): void {
-  if (!hasCode(error, 'NOT_FOUND')) throw error;
-}
+const ignoreNotFound = ignoreCodes('NOT_FOUND');

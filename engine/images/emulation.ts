@@ -5,6 +5,7 @@
  */
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { ignoreSystemCodes } from '../../lib/system-errors.js';
 
 const BINFMT_MISC = '/proc/sys/fs/binfmt_misc';
 
@@ -39,12 +40,7 @@ export async function listEmulatedArchitectures(folder = BINFMT_MISC): Promise<s
 
 /** Returns "" if there is no such file. A handler may be removed at any time. */
 async function readOptionalFile(path: string): Promise<string> {
-  try {
-    return await readFile(path, 'utf8');
-  } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return '';
-    throw error;
-  }
+  return (await readFile(path, 'utf8').catch(ignoreSystemCodes('ENOENT'))) ?? '';
 }
 
 const isEnabled = (text: string): boolean => text.startsWith('enabled\n');

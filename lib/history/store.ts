@@ -1,4 +1,4 @@
-import { hasCode } from '../errors.js';
+import { ignoreCodes } from '../errors.js';
 import { Mutex } from '../mutex.js';
 import type { HistoryDb, OpenHistoryDb } from './sealed-db.js';
 
@@ -48,11 +48,6 @@ export class HistoryStore<Index> {
 }
 
 /** Returns undefined if the database has failed. The database has already logged that. */
-export async function ignoreHistoryUnavailable<Result>(work: Promise<Result>): Promise<Result | undefined> {
-  try {
-    return await work;
-  } catch (error) {
-    if (hasCode(error, 'HISTORY_UNAVAILABLE')) return undefined;
-    throw error;
-  }
+export function ignoreHistoryUnavailable<Result>(work: Promise<Result>): Promise<Result | undefined> {
+  return work.catch(ignoreCodes('HISTORY_UNAVAILABLE'));
 }

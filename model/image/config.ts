@@ -1,5 +1,5 @@
 /** Reads the configuration of an image, which an engine or a registry has sent. */
-import { SwarmError } from '../../lib/errors.js';
+import { ignoreSwarmError } from '../../lib/errors.js';
 import type { FindImageVolumesRequest } from '../../proto/gen/swarm/v1/FindImageVolumesRequest.js';
 import type { ImageVolumes } from '../../proto/gen/swarm/v1/ImageVolumes.js';
 import type { ClusterAccess } from '../cluster-access.js';
@@ -42,11 +42,7 @@ export async function fetchImageSummaries(
   { images, lookups = [] }: Pick<FindImageVolumesRequest, 'images'> & Partial<FindImageVolumesRequest>,
 ): Promise<ImageSummaries> {
   if (images.length === 0) return new Map();
-  try {
-    const found = await cluster.findImageVolumes({ images: [...new Set(images)], lookups }, call);
-    return new Map(found.images.map((summary) => [summary.image, summary]));
-  } catch (error) {
-    if (error instanceof SwarmError) return new Map();
-    throw error;
-  }
+  const request = { images: [...new Set(images)], lookups };
+  const found = await cluster.findImageVolumes(request, call).catch(ignoreSwarmError);
+  return new Map(found?.images.map((summary) => [summary.image, summary]));
 }

@@ -1,5 +1,5 @@
 /** The values that Go templates in a service's specification may use, such as `{{.Node.Hostname}}`. */
-import { SwarmError } from '../../lib/errors.js';
+import { tryCall } from '../../lib/errors.js';
 import { formatContainerName } from '../task/name.js';
 import { expandTemplate, type TemplateContext } from './template.js';
 import type { Node, Task } from '../../proto/types.js';
@@ -37,10 +37,5 @@ export function expandForNode(node: Node | undefined, task: Task, text: string):
   if (!text.includes('{{')) return text;
   if (!node?.description) return undefined;
   const { hostname, platform } = node.description;
-  try {
-    return expandTemplate(text, buildTemplateContext(task, { id: node.id, hostname, ...platform }));
-  } catch (error) {
-    if (error instanceof SwarmError) return undefined;
-    throw error;
-  }
+  return tryCall(() => expandTemplate(text, buildTemplateContext(task, { id: node.id, hostname, ...platform })));
 }

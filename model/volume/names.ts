@@ -2,7 +2,7 @@
  * Resolves the names of the local volumes that the managers track. A mount's source may be a template. The managers can
  * track the volume only if the name that it expands to depends neither on the node nor on the task's id.
  */
-import { SwarmError } from '../../lib/errors.js';
+import { tryCall } from '../../lib/errors.js';
 import type { Task, Volume } from '../../proto/types.js';
 import { hasMounts, listAnonymousVolumeNames, listTaskVolumes } from '../service/local-volumes.js';
 import { buildTemplateContext } from '../template/context.js';
@@ -53,13 +53,7 @@ export function isNamedBySlot(source: string, task: MountingTask): boolean {
  * nodes, or between the tasks of a slot. If two ids give different results, the name depends on such a value.
  */
 function tryExpandSource(source: string, task: MountingTask, id: string): string | undefined {
-  try {
-    return expandTemplate(
-      source,
-      buildTemplateContext({ ...task, id, node_id: id }, { id, hostname: id, architecture: id, os: id }),
-    );
-  } catch (error) {
-    if (error instanceof SwarmError) return undefined; // the node rejects the task with the reason
-    throw error;
-  }
+  const node = { id, hostname: id, architecture: id, os: id };
+  // If this fails, the node rejects the task with the reason.
+  return tryCall(() => expandTemplate(source, buildTemplateContext({ ...task, id, node_id: id }, node)));
 }

@@ -3,7 +3,7 @@
  * name. The `proposal` has each changed service's new `spec` and its spec `before`. `proposal.forecast` is set only if
  * the check is part of the plan (dry run) of a stack deploy.
  */
-import { SwarmError } from '../../lib/errors.js';
+import { ignoreSwarmError } from '../../lib/errors.js';
 import { collectItems } from '../../lib/listing.js';
 import type { ConfigReference } from '../../proto/gen/swarm/v1/ConfigReference.js';
 import type { ServiceSpec } from '../../proto/types.js';
@@ -62,10 +62,5 @@ export async function listAmbiguousNameWarnings(
 
 /** Returns "" if the config is gone, or the user may not read it. */
 async function fetchConfigText(ref: string, { cluster, call }: WarningRuleAccess): Promise<string> {
-  try {
-    return (await cluster.getConfig({ ref }, call)).spec.data.toString();
-  } catch (error) {
-    if (error instanceof SwarmError) return '';
-    throw error;
-  }
+  return (await cluster.getConfig({ ref }, call).catch(ignoreSwarmError))?.spec.data.toString() ?? '';
 }

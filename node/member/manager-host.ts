@@ -9,7 +9,7 @@ import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDiskFull } from '../../lib/disk.js';
-import { hasCode, getErrorMessage } from '../../lib/errors.js';
+import { hasCode, getErrorMessage, ignoreCodes } from '../../lib/errors.js';
 import { isOutOfFiles } from '../../lib/system-errors.js';
 import { getLayersFolder, createLevelDisk } from '../../manager/cluster/members/disk.js';
 import { Manager } from '../../manager/manager.js';
@@ -234,11 +234,8 @@ export class ManagerHost implements LifecyclePart {
       random,
       signal,
     });
-    try {
-      await joinClient.requestJoin({ empty: false });
-    } catch (error) {
-      if (!hasCode(error, 'MANAGER_EXPELLED')) throw error; // this refusal also proves a majority
-    }
+    // This refusal also proves a majority.
+    await joinClient.requestJoin({ empty: false }).catch(ignoreCodes('MANAGER_EXPELLED'));
   }
 
   #listOtherManagers(): string[] {

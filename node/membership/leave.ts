@@ -10,7 +10,7 @@ import { findHostData } from '../../agent/volumes/host-data.js';
 import { EngineClient } from '../../engine/client.js';
 import { NODE_LABEL } from '../../engine/labels.js';
 import { classifyOwnContainer, isTaskContainer } from '../../engine/own-containers.js';
-import { getErrorMessage, swarmError, SwarmError } from '../../lib/errors.js';
+import { getErrorMessage, ignoreSwarmError, swarmError, SwarmError } from '../../lib/errors.js';
 import { describeHeldBackups, listLeaveWarnings } from '../../model/warnings/leave.js';
 import type { LeaveRequest } from '../../proto/gen/swarm/v1/LeaveRequest.js';
 import type { LeaveResponseInput } from '../../proto/gen/swarm/v1/LeaveResponse.js';
@@ -94,8 +94,8 @@ async function leaveWithUnreadableState(
   blocked: SwarmError,
 ): Promise<LeaveResponseInput> {
   const { stateDir, tasksDir, proxyDir, engine } = dependencies;
-  const nodeId = await ignoreDamagedFile(readCertifiedNodeId(stateDir));
-  const { managers = [], advertiseAddr } = (await ignoreDamagedFile(loadNodeState(stateDir))) ?? {};
+  const nodeId = await readCertifiedNodeId(stateDir).catch(ignoreDamagedFile);
+  const { managers = [], advertiseAddr } = (await loadNodeState(stateDir).catch(ignoreDamagedFile)) ?? {};
   const isLocked = blocked.code === 'SWARM_LOCKED';
   const hasOthers = managers.some((addr) => addr !== advertiseAddr);
   const isLastManager = managers.length > 0 && !hasOthers;
@@ -132,15 +132,8 @@ async function listBackupWarnings({ engine, stateDir }: MemberDependencies, isLa
   }
 }
 
-/** Returns undefined if the file is damaged or has an unknown format. */
-async function ignoreDamagedFile<T>(reading: Promise<T>): Promise<T | undefined> {
-  try {
-    return await reading;
-  } catch (error) {
-    if (error instanceof SwarmError) return undefined;
-    throw error;
-  }
-}
+/** Ignores the error for a file that is damaged or has an unknown format. */
+const ignoreDamagedFile = ignoreSwarmError;
 
 /**
  * Whether this is one of several managers, and so counts toward their quorum. `standing` is the manager's raft status.

@@ -5,7 +5,7 @@
 import type { X509Certificate } from 'node:crypto';
 import { connect } from 'node:tls';
 import type { Clock } from '../../lib/clock.js';
-import { getErrorMessage, SwarmError, swarmError } from '../../lib/errors.js';
+import { getErrorMessage, swarmError, tryCall } from '../../lib/errors.js';
 import { parseAddr } from './address.js';
 import { readNodeCertificate, ROLE_UNITS, type NodeCertificateInfo } from './certificate.js';
 import { checkManagerCertificate } from './client.js';
@@ -73,10 +73,5 @@ export function fetchUnverifiedIdentity(addr: string, clock: Clock): Promise<Nod
 }
 
 function tryReadCertificate(certificate: X509Certificate | undefined): NodeCertificateInfo | undefined {
-  try {
-    return certificate && readNodeCertificate(certificate);
-  } catch (error) {
-    if (error instanceof SwarmError) return undefined; // a certificate of another program
-    throw error;
-  }
+  return certificate && tryCall(() => readNodeCertificate(certificate)); // it may be a certificate of another program
 }

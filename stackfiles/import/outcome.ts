@@ -4,7 +4,7 @@
  * that its tasks would get, and compares two such outcomes. Pure.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { SwarmError } from '../../lib/errors.js';
+import { tryCall } from '../../lib/errors.js';
 import { getInheritedMethod } from '../../model/stack/backup.js';
 import { expandContainerSpec, expandPayload, type TemplateContext } from '../../model/template/template.js';
 import { describeDecisions } from '../../model/variables/deciding-values.js';
@@ -126,12 +126,7 @@ function fillSecretOrConfig(secretOrConfig: StackObject, findValue: (name: strin
 
 /** Returns the unexpanded value if a template needs data that only a real task has. */
 function tryTemplate<Value>(original: Value, expand: () => Value): Value {
-  try {
-    return expand();
-  } catch (error) {
-    if (error instanceof SwarmError) return original;
-    throw error;
-  }
+  return tryCall(expand) ?? original;
 }
 
 /**

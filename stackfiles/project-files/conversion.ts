@@ -9,7 +9,7 @@
  * `key` is then that volume's key in the file.
  */
 import { posix } from 'node:path';
-import { hasCode, SwarmError, swarmError } from '../../lib/errors.js';
+import { ignoreCodes, SwarmError, swarmError, tryCall } from '../../lib/errors.js';
 import { formatBytes } from '../../lib/format.js';
 import { formatShortList } from '../../lib/short-list.js';
 import { checkSpaceForCopy } from '../../model/host-paths/conversion.js';
@@ -253,12 +253,9 @@ export function resolveConvertedContent(
 }
 
 function holdsOnlySettingsFiles({ path, listing }: MountContentInput, file: string): boolean {
-  try {
-    return typeof listing === 'object' && listing.file === file && holdsOnlySettings(path, listing);
-  } catch (error) {
-    if (hasCode(error, 'PROJECT_FILES_TOO_LARGE') || hasCode(error, 'FILE_UNREADABLE')) return false;
-    throw error;
-  }
+  if (typeof listing !== 'object' || listing.file !== file) return false;
+  const ignoreUnread = ignoreCodes('PROJECT_FILES_TOO_LARGE', 'FILE_UNREADABLE');
+  return tryCall(() => holdsOnlySettings(path, listing), ignoreUnread) ?? false;
 }
 
 /**

@@ -4,7 +4,7 @@
  * and sends its result again when it changes; `minMs` and `maxMs` bound how often it is recomputed.
  */
 import * as v from 'valibot';
-import { hasCode } from '../../lib/errors.js';
+import { ignoreCodes } from '../../lib/errors.js';
 import { compareNaturally } from '../../lib/human.js';
 import { collectItems } from '../../lib/listing.js';
 import { getNetworkDriver, withoutPrefixLength } from '../../model/json/network.js';
@@ -80,15 +80,8 @@ async function countAddresses(context: WebUiCallContext): Promise<(AddressCounts
   const counts = [];
   for (const { id } of await listNetworks(context)) {
     context.call.signal.throwIfAborted();
-    try {
-      const { addresses_used: used, addresses_total: total } = await context.cluster.getNetwork(
-        { ref: id },
-        context.call,
-      );
-      counts.push({ id, used, total });
-    } catch (error) {
-      if (!hasCode(error, 'NOT_FOUND')) throw error;
-    }
+    const network = await context.cluster.getNetwork({ ref: id }, context.call).catch(ignoreCodes('NOT_FOUND'));
+    if (network) counts.push({ id, used: network.addresses_used, total: network.addresses_total });
   }
   return counts;
 }

@@ -2,7 +2,7 @@
  * Describes a context for `context ls` and `context inspect`, without its credentials. As in Docker, a context is a
  * named set of daemon addresses and credentials that the CLI can connect with.
  */
-import { SwarmError } from '../../../lib/errors.js';
+import { tryCall } from '../../../lib/errors.js';
 import type { App } from '../../app.js';
 import { DEFAULT_HOST } from '../../connect.js';
 import { ContextStore, LOCAL_CONTEXT, type ConnectionContext } from '../../endpoint/contexts.js';
@@ -35,10 +35,5 @@ export function getContextSummary(app: App, name: string): ContextSummary {
  * the context commands are needed to repair an invalid setting.
  */
 export function findActiveContextName(app: App): string | undefined {
-  try {
-    return app.target.context;
-  } catch (error) {
-    if (error instanceof SwarmError) return undefined;
-    throw error;
-  }
+  return tryCall(() => app.target.context);
 }

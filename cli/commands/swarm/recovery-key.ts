@@ -1,5 +1,5 @@
 /** `swarm manager recovery-key`, and how `init` and `manager restore` hand that key over and get it back. */
-import { hasCode, getErrorMessage, SwarmError } from '../../../lib/errors.js';
+import { getErrorMessage, ignoreCodes, SwarmError } from '../../../lib/errors.js';
 import { createWarning } from '../../../model/warnings/warning.js';
 import { parseBackupKey, readBackupObjects, type ClusterBackupFile } from '../../../proto/backup-file.js';
 import type { App } from '../../app.js';
@@ -49,10 +49,7 @@ export async function handOverRecoveryKey(app: App, { isRemote }: { isRemote: bo
 }
 
 const trySave = ({ io }: App, clusterId: string, key: string): Promise<string | undefined> =>
-  new ContextStore(io.env).saveRecoveryKey(clusterId, key).catch((error: unknown) => {
-    if (hasCode(error, 'FILE_UNWRITABLE')) return undefined;
-    throw error;
-  });
+  new ContextStore(io.env).saveRecoveryKey(clusterId, key).catch(ignoreCodes('FILE_UNWRITABLE'));
 
 /**
  * Returns the key that opens a sealed backup: the saved one, or else the one that the user enters. Throws the errors of

@@ -2,7 +2,7 @@
  * `swarm restart-daemon`: restarts swarmd, the daemon of a node, on this machine or over SSH. The flags change on which
  * address the daemon serves its API from then on.
  */
-import { SwarmError } from '../../../lib/errors.js';
+import { ignoreSwarmError } from '../../../lib/errors.js';
 import { isBuildTooOld } from '../../../lib/version.js';
 import type { App } from '../../app.js';
 import { callUnary } from '../../call.js';
@@ -20,12 +20,8 @@ import { printWarning } from '../../render/warning.js';
 const STATUS_TIMEOUT_MS = 2_000;
 
 async function fetchRunningVersion(local: App['local']): Promise<string | undefined> {
-  try {
-    return (await callUnary(local, 'GetStatus', {}, { timeoutMs: STATUS_TIMEOUT_MS })).version;
-  } catch (error) {
-    if (error instanceof SwarmError) return undefined;
-    throw error;
-  }
+  const status = await callUnary(local, 'GetStatus', {}, { timeoutMs: STATUS_TIMEOUT_MS }).catch(ignoreSwarmError);
+  return status?.version;
 }
 
 const describeNextStep = (before: string): string =>

@@ -1,5 +1,5 @@
 /** People take `backup` and `restore` for commands about their application's data, and pass the name of its stack. */
-import { SwarmError } from '../../../lib/errors.js';
+import { ignoreSwarmError } from '../../../lib/errors.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { isValidStackName } from '../../../model/stack/name.js';
 import type { App } from '../../app.js';
@@ -17,11 +17,7 @@ export function mentionStackCommand({ io }: App, verb: 'backup' | 'restore', sta
 /** Returns false if the managers cannot tell. */
 export async function isDeployedStack({ cluster }: App, name: string): Promise<boolean> {
   if (!isValidStackName(name)) return false;
-  try {
-    const request = buildListRequest({}, { label: [`${STACK_LABEL}=${name}`] });
-    return (await cluster.listServices(request, LOOKUP_OPTIONS)).services.length > 0;
-  } catch (error) {
-    if (error instanceof SwarmError) return false;
-    throw error;
-  }
+  const request = buildListRequest({}, { label: [`${STACK_LABEL}=${name}`] });
+  const found = await cluster.listServices(request, LOOKUP_OPTIONS).catch(ignoreSwarmError);
+  return found !== undefined && found.services.length > 0;
 }

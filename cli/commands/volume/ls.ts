@@ -3,7 +3,7 @@
  * kinds of warnings follow the table: a volume may not have the right data (a "doubt"), or its backups have problems.
  */
 import type { EngineVolume } from '../../../engine/archives/volume-folder.js';
-import { SwarmError } from '../../../lib/errors.js';
+import { ignoreSwarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import type { App } from '../../app.js';
 import { NodeEngineClient } from '../../containers/engine.js';
@@ -134,21 +134,12 @@ async function queryNodes(app: App, refs: readonly string[], withSizes: boolean)
 
 /** Returns no sizes for a node that does not answer in time, since the list is useful without them. */
 async function fetchVolumeSizes({ cluster }: App, nodeId: string): Promise<[string, NodeVolumes['bytes']]> {
-  try {
-    const { bytes } = await cluster.measureVolumes({ ref: nodeId }, { timeoutMs: limits.volume_survey_ms });
-    return [nodeId, new Map(Object.entries(bytes))];
-  } catch (error) {
-    if (error instanceof SwarmError) return [nodeId, new Map()];
-    throw error;
-  }
+  const call = { timeoutMs: limits.volume_survey_ms };
+  const sizes = await cluster.measureVolumes({ ref: nodeId }, call).catch(ignoreSwarmError);
+  return [nodeId, new Map(Object.entries(sizes?.bytes ?? {}))];
 }
 
 /** Returns an empty list on errors, since the list of volumes is useful without the tasks that own them. */
 async function fetchAnonymousVolumes({ cluster }: App, node_ids: string[]): Promise<AnonymousVolume[]> {
-  try {
-    return (await cluster.listAnonymousVolumes({ node_ids })).volumes;
-  } catch (error) {
-    if (error instanceof SwarmError) return [];
-    throw error;
-  }
+  return (await cluster.listAnonymousVolumes({ node_ids }).catch(ignoreSwarmError))?.volumes ?? [];
 }

@@ -4,7 +4,7 @@
  * configuration.
  */
 import type { Clock, Millis } from '../../../lib/clock.js';
-import { hasCode, getErrorMessage, swarmError } from '../../../lib/errors.js';
+import { getErrorMessage, ignoreCodes, swarmError } from '../../../lib/errors.js';
 import { generateId } from '../../../lib/id.js';
 import { canonicalizeAddress } from '../../../lib/ip.js';
 import { limits } from '../../../lib/limits.js';
@@ -179,12 +179,8 @@ export class NetworkChecker {
    * a silent node must not hold up a change of a service.
    */
   async #queryListeners({ id }: Node, ports: readonly string[]): Promise<readonly PortListener[]> {
-    try {
-      return (await this.#queryNode(id, { ports, timeout: LISTENERS_TIMEOUT })).report.listeners;
-    } catch (error) {
-      if (hasCode(error, 'UNREACHABLE')) return [];
-      throw error;
-    }
+    const answer = await this.#queryNode(id, { ports, timeout: LISTENERS_TIMEOUT }).catch(ignoreCodes('UNREACHABLE'));
+    return answer?.report.listeners ?? [];
   }
 
   async #queryNode(

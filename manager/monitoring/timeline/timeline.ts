@@ -8,7 +8,7 @@
  * Writes: only to its own database. Never: makes a commit fail or wait.
  */
 import type { Cancel, Millis } from '../../../lib/clock.js';
-import { swarmError, SwarmError } from '../../../lib/errors.js';
+import { ignoreSwarmError, swarmError } from '../../../lib/errors.js';
 import { HistoryCatchUp, type CatchUpOptions } from '../../../lib/history/catch-up.js';
 import { resolvesWithin } from '../../../lib/timeout.js';
 import type { ClusterCall, ClusterApi } from '../../../model/cluster-api.js';
@@ -135,12 +135,7 @@ export class Timeline {
   }
 
   async #hasQuorum(barrier: Promise<void>): Promise<boolean> {
-    try {
-      return await resolvesWithin(this.#options.clock, READ_WAIT_MAX, barrier);
-    } catch (error) {
-      if (error instanceof SwarmError) return false;
-      throw error;
-    }
+    return (await resolvesWithin(this.#options.clock, READ_WAIT_MAX, barrier).catch(ignoreSwarmError)) ?? false;
   }
 
   /**

@@ -1,5 +1,5 @@
 import type { Clock } from '../../../lib/clock.js';
-import { SwarmError } from '../../../lib/errors.js';
+import { findSwarmError } from '../../../lib/errors.js';
 import { generateId } from '../../../lib/id.js';
 import type { Random } from '../../../lib/random.js';
 import type { CreateNetworkRequest } from '../../../proto/gen/swarm/v1/CreateNetworkRequest.js';
@@ -107,11 +107,5 @@ export class NetworkApi {
  * Whether the two networks have no conflict in anything that must be unique: name, subnet, VXLAN identifier, ingress.
  */
 function canCoexist(view: StoreView, requested: Network, other: Network): boolean {
-  try {
-    checkNetworkFree(view, requested, [other]);
-    return true;
-  } catch (error) {
-    if (error instanceof SwarmError) return false;
-    throw error;
-  }
+  return !findSwarmError(() => checkNetworkFree(view, requested, [other]));
 }

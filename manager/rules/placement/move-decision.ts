@@ -3,7 +3,7 @@
  * switchover, which promotes its standby server on the other node. The move request, its preview and all advice to move
  * use this file, so that they agree. Pure.
  */
-import { SwarmError, swarmError } from '../../../lib/errors.js';
+import { findSwarmError, swarmError } from '../../../lib/errors.js';
 import { ensureVolumeWillAllow } from '../../../model/volume/arbiter.js';
 import { isStandbyInSync } from '../../../model/volume/standby.js';
 import type { Volume } from '../../../proto/types.js';
@@ -24,13 +24,7 @@ export function decideMove(view: StoreView, volume: Volume, nodeId: string): Mov
 
 /** Returns the message with which `swarm volume move` would be refused now, or undefined if the move would begin. */
 export function findMoveRefusal(view: StoreView, volume: Volume, nodeId = ''): string | undefined {
-  try {
-    decideMove(view, volume, nodeId);
-    return undefined;
-  } catch (error) {
-    if (error instanceof SwarmError) return error.message;
-    throw error;
-  }
+  return findSwarmError(() => decideMove(view, volume, nodeId))?.message;
 }
 
 /** Returns the node of the standby, if the move is a switchover. Throws MOVE_REFUSED. */

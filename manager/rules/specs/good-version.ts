@@ -4,7 +4,7 @@
  * records the outcome even after the tasks are deleted. Where the history has no answer, the stored tasks decide. A
  * `StoreMoment` is a view of the cluster store together with the current time. Pure.
  */
-import { SwarmError } from '../../../lib/errors.js';
+import { findSwarmError } from '../../../lib/errors.js';
 import {
   findLastGoodServiceRevision,
   findLastTaskChange,
@@ -98,11 +98,5 @@ export function needsFirstRunMonitoring(moment: StoreMoment, service: Service): 
  * refused.
  */
 function canRollBackTo({ view }: StoreMoment, service: Pick<Service, 'id' | 'spec'>): boolean {
-  try {
-    checkAgainstStored(view, service);
-    return true;
-  } catch (error) {
-    if (error instanceof SwarmError) return false;
-    throw error;
-  }
+  return !findSwarmError(() => checkAgainstStored(view, service));
 }

@@ -3,7 +3,7 @@
  * would then do, such as copying a volume, succeeds at once.
  */
 import { formatRfc3339 } from '../../../lib/clock.js';
-import { hasCode, getErrorMessage, SwarmError, swarmError } from '../../../lib/errors.js';
+import { findSwarmError, hasCode, getErrorMessage, swarmError } from '../../../lib/errors.js';
 import type { AdvisedCommand } from '../../../model/advice/trials.js';
 import { STANDBY_LABEL } from '../../../model/labels.js';
 import { getFutureNodeId, isRelocating } from '../../../model/volume/activity.js';
@@ -108,21 +108,12 @@ export class CommandDraft {
             ? [{ kind: 'volume use', volumeId, nodeId } as const]
             : []),
           { kind: 'volume use', volumeId, nodeId: '' } as const,
-        ].some((command) => this.#applyUnlessRefused(command));
+        ].some((command) => !findSwarmError(() => this.apply(command)));
     }
   }
   #needsRecovery(volume: Volume): boolean {
     if (listDoubtKinds(volume).includes('unanswered')) return true;
     return isTrueCopyLost(volume, this.draft) && resolveOnLossPolicy(volume, this.draft.cluster()) !== 'empty';
-  }
-  #applyUnlessRefused(command: AdvisedCommand): boolean {
-    try {
-      this.apply(command);
-      return true;
-    } catch (error) {
-      if (error instanceof SwarmError) return false;
-      throw error;
-    }
   }
 
   #useCopy(named: Volume, nodeId: string): void {

@@ -4,8 +4,8 @@ import type { IncomingMessage } from 'node:http';
 import type { Agent } from 'node:https';
 import { join } from 'node:path';
 import { createSecureContext, rootCertificates, type SecureContextOptions } from 'node:tls';
+import { ignoreSystemCodes } from '../../../lib/system-errors.js';
 import { VERSION } from '../../../lib/version.js';
-import { getSystemErrorCode } from '../../routes/outbound/http.js';
 import type { RegistryTrust } from './digests.js';
 
 interface Options {
@@ -55,7 +55,7 @@ export class RegistryTransport {
 /** The registry's own CAs count besides those of the system, since its storage may have a public certificate. */
 async function readCertificates(registry: string, trust: RegistryTrust): Promise<SecureContextOptions> {
   const folder = join(trust.certsDir, registry);
-  const names = ((await readdir(folder).catch(ignoreMissing)) ?? []).sort();
+  const names = ((await readdir(folder).catch(ignoreSystemCodes('ENOENT'))) ?? []).sort();
   const read = (name: string): Promise<string> => readFile(join(folder, name), 'utf8');
   const ca = [
     ...((await readFirstExisting(trust.systemCaFiles)) ?? rootCertificates),
@@ -69,13 +69,8 @@ async function readCertificates(registry: string, trust: RegistryTrust): Promise
 
 async function readFirstExisting(paths: readonly string[]): Promise<[string] | undefined> {
   for (const path of paths) {
-    const text = await readFile(path, 'utf8').catch(ignoreMissing);
+    const text = await readFile(path, 'utf8').catch(ignoreSystemCodes('ENOENT'));
     if (text !== undefined) return [text];
   }
-  return undefined;
-}
-
-function ignoreMissing(error: unknown): undefined {
-  if (getSystemErrorCode(error) !== 'ENOENT') throw error;
   return undefined;
 }

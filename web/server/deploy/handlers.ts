@@ -5,7 +5,7 @@
  * returns the files of the last deploy, for an edit.
  */
 import * as v from 'valibot';
-import { SwarmError } from '../../../lib/errors.js';
+import { ignoreSwarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { createStackPatch, type FileEdit } from '../../../model/stack/patch.js';
 import { fetchStackHistory } from '../../../client/history.js';
@@ -101,10 +101,7 @@ export const deployHandlers: CallHandlerMap<DeployCalls> = {
   ),
   'deploy.archive': defineQuery('deploy', uploadSchema, async (upload, context) => {
     // The download also rescues a draft that cannot be deployed, such as that of a removed stack.
-    const read = await readStack(upload, context, { withMountedFiles: true }).catch((error: unknown) => {
-      if (!(error instanceof SwarmError)) throw error;
-      return undefined;
-    });
+    const read = await readStack(upload, context, { withMountedFiles: true }).catch(ignoreSwarmError);
     return { data: (await packUpload(upload, read)).toString('base64') };
   }),
   'deploy.patch': defineQuery('deploy', patchSchema, async ({ earlier = [], ...upload }, context) => {

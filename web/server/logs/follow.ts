@@ -5,7 +5,7 @@
  * and sorts as text. `mirror` is the server's cache of the cluster state.
  */
 import { sleep, type Millis } from '../../../lib/clock.js';
-import { hasCode } from '../../../lib/errors.js';
+import { ignoreCodes } from '../../../lib/errors.js';
 import type { LogLine as StoredLine } from '../../../proto/gen/swarm/v1/LogLine.js';
 import type { ServiceLogsResponse } from '../../../proto/gen/swarm/v1/ServiceLogsResponse.js';
 import {
@@ -135,9 +135,7 @@ class LogFollower {
           onDrain: (listener) => this.#drainListeners.push(listener),
         },
       )
-      .catch((error: unknown) => {
-        if (!hasCode(error, 'NOT_FOUND')) throw error;
-      });
+      .catch(ignoreCodes('NOT_FOUND'));
   }
 
   #addLine(stored: StoredLine): void {

@@ -4,7 +4,7 @@
  * counts. Pure.
  */
 import { DAY, MINUTE, parseTime, type Millis } from '../../../../lib/clock.js';
-import { hasCode, swarmError } from '../../../../lib/errors.js';
+import { ignoreCodes, swarmError, tryCall } from '../../../../lib/errors.js';
 import { limits } from '../../../../lib/limits.js';
 import { suggestName } from '../../../../lib/suggestion.js';
 import { STACK_LABEL } from '../../../../model/labels.js';
@@ -165,17 +165,8 @@ export function selectSeries(
  * are stored under their ids.
  */
 function listKeysForId(view: StoreView, ref: string, kinds: readonly SeriesKind[]): string[] {
-  const service = kinds.includes('service') && tryResolve(() => resolveService(view, ref));
+  const service = kinds.includes('service') && tryCall(() => resolveService(view, ref), ignoreCodes('NOT_FOUND'));
   if (service) return [buildSeriesKey('service', service.spec.name)];
-  const node = kinds.includes('node') && tryResolve(() => resolveNode(view, ref));
+  const node = kinds.includes('node') && tryCall(() => resolveNode(view, ref), ignoreCodes('NOT_FOUND'));
   return node ? [buildSeriesKey('node', node.id), buildSeriesKey('node', getNodeName(node))] : [];
-}
-
-function tryResolve<Found>(resolve: () => Found): Found | undefined {
-  try {
-    return resolve();
-  } catch (error) {
-    if (hasCode(error, 'NOT_FOUND')) return undefined;
-    throw error;
-  }
 }
