@@ -56,7 +56,6 @@ import { LogBroker } from './monitoring/logs/merged-logs.js';
 import { createTimelineCopyHandlers } from './monitoring/timeline/peers.js';
 import type { UsageHistory } from './monitoring/usage/history/history.js';
 import { createUsageCopyHandlers } from './monitoring/usage/history/peers.js';
-import type { RecentUsage } from './monitoring/usage/recent-usage.js';
 import { createNodeClients, type NodeClients } from './node-clients.js';
 import type { ManagerOptions, ManagerRaftStatus } from './options.js';
 import { checkStateReadable } from './rules/objects/levels.js';
@@ -75,8 +74,6 @@ export class Manager {
    * have expired.
    */
   readonly renewCertificate: (csr: Buffer) => ReturnType<typeof renewOwnCertificate>;
-  /** The resource usage of nodes and tasks in the last minutes. Empty while this manager is not the leader. */
-  readonly recentUse: RecentUsage;
   /** The history of resource usage in the last weeks. */
   readonly usage: UsageHistory;
   /**
@@ -186,7 +183,6 @@ export class Manager {
     this.signIns = new ClusterSignInStore(ca);
     this.pageCertificates = new WebUiCertificateIssuer(ca);
     this.renewCertificate = (csr) => renewOwnCertificate(ca, identity.current.nodeId, csr);
-    this.recentUse = recentUse;
     this.usage = usage;
     this.metricsSource = { store, raft, dispatcher, recentUse, requests: recentUse.requests };
     this.#addRpcServices(asLeader, createNodeCaHandlers(ca, recentUse.clocks));

@@ -30,11 +30,6 @@ export class ClaimMap<Owner extends string> {
     const [first] = claims.size === 1 ? claims : [...claims].sort(([a], [b]) => (a < b ? -1 : 1));
     return first?.[1];
   }
-  /** Returns all claimed values of a key, in the order of their owners. */
-  *listClaimedValues(key: string): Generator<string> {
-    const claims = [...(this.#claimsByKey.get(key) ?? [])].sort(([a], [b]) => (a < b ? -1 : 1));
-    for (const [, value] of claims) yield value;
-  }
   keys(): IterableIterator<string> {
     return this.#claimsByKey.keys();
   }

@@ -12,7 +12,6 @@ export interface LogReplay {
 
 /** In the order in which SQLite recovers them. Each reader returns undefined if the log changes nothing. */
 export const LOG_READERS = { '-journal': readJournal, '-wal': readWal } as const;
-export type LogSuffix = keyof typeof LOG_READERS;
 
 export async function replayLog(log: FileHandle, replay: LogReplay, database: FileHandle): Promise<void> {
   const { pageSize, pageCount, offsets } = replay;

@@ -94,14 +94,12 @@ export const routes = ROUTE_TABLE.map(([method, path]) => ({ method, path }));
 
 export interface RouteMatch {
   route: RouteHandler;
-  /** Pattern in the table, such as "/services/{id}". */
-  pattern: string;
   params: Record<string, string>;
 }
 
 const COMPILED_ROUTES = ROUTE_TABLE.map(([method, pattern, route]) => {
   const source = pattern.replace(/\{(\w+)\}/g, '(?<$1>[^/]+)');
-  return { method, pattern, route, path: new RegExp(`^${source}$`) };
+  return { method, route, path: new RegExp(`^${source}$`) };
 });
 
 /**
@@ -112,7 +110,7 @@ export function findRoute(method: string, path: string): RouteMatch | undefined 
   for (const row of COMPILED_ROUTES) {
     const match = row.method === method ? row.path.exec(path) : null;
     if (!match) continue;
-    return { route: row.route, pattern: row.pattern, params: { ...match.groups } };
+    return { route: row.route, params: { ...match.groups } };
   }
   return undefined;
 }

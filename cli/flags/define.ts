@@ -6,7 +6,6 @@ import { Option, type Command } from 'commander';
 
 export interface FlagDefinition<Target> {
   option: Option;
-  kind: 'text' | 'list' | 'bool';
   apply: (target: Target, value: unknown) => void;
 }
 
@@ -18,7 +17,7 @@ export function textFlag<Target>(
   apply: Apply<Target, string>,
 ): FlagDefinition<Target> {
   const option = new Option(syntax, description);
-  return { option, kind: 'text', apply: (target, value) => apply(target, value as string, `--${option.name()}`) };
+  return { option, apply: (target, value) => apply(target, value as string, `--${option.name()}`) };
 }
 
 /** A flag that may be repeated. */
@@ -28,7 +27,7 @@ export function listFlag<Target>(
   apply: Apply<Target, string[]>,
 ): FlagDefinition<Target> {
   const option = new Option(syntax, description).argParser(collectValues);
-  return { option, kind: 'list', apply: (target, value) => apply(target, value as string[], `--${option.name()}`) };
+  return { option, apply: (target, value) => apply(target, value as string[], `--${option.name()}`) };
 }
 
 /** A boolean flag, which also accepts `=false`, as in Docker. */
@@ -38,7 +37,7 @@ export function boolFlag<Target>(
   apply: Apply<Target, boolean>,
 ): FlagDefinition<Target> {
   const option = new Option(syntax, description);
-  return { option, kind: 'bool', apply: (target, value) => apply(target, value as boolean, `--${option.name()}`) };
+  return { option, apply: (target, value) => apply(target, value as boolean, `--${option.name()}`) };
 }
 
 /** Shows flags under their own heading in the help. */

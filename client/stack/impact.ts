@@ -65,7 +65,6 @@ export async function predictPlanImpact(
     skips_jobs: is_rollback,
     is_rollback,
     stack: plan.stack,
-    ...(filledVolumes.length > 0 && { populated_volumes: { values: filledVolumes } }),
     ...(plan.stopped && { stopped_services: { values: plan.stopped } }),
     ...(sources && { sources }),
     unstored: selectUnstoredValues(plan, unstoredVariables ?? settings),

@@ -16,8 +16,8 @@ export const ANY_OBJECT: JsonShape = { fields: {} };
  * anywhere else becomes the empty value of its type. Fields that the shape does not list stay as they are. Throws
  * REQUEST_UNFIT.
  */
-export function parseWithShape<T>(shape: JsonShape, json: unknown, path = ''): T {
-  return parseValue(shape, json, path) as T;
+export function parseWithShape<T>(shape: JsonShape, json: unknown): T {
+  return parseValue(shape, json, '') as T;
 }
 
 function parseValue(shape: JsonShape, json: unknown, path: string): unknown {

@@ -12,8 +12,6 @@ export interface ChangeProposal {
   services: readonly { spec: ServiceSpec; before: ServiceSpec | null }[];
   /** The names of the services that are removed. */
   removed: readonly string[];
-  /** The new volumes that get their data before any task starts. */
-  populatedVolumes?: readonly string[];
   unstored?: UnstoredValues | null | undefined;
   /** Whether its new services get `docker_semantics`. */
   hasDockerSemantics?: boolean;

@@ -1,13 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { BackupTargetSpec } from '../../proto/types.js';
-import {
-  validateTargetSpec,
-  formatIndexAddress,
-  MANAGERS_VOLUME_ID,
-  parseTargetAddress,
-  formatRepositoryAddress,
-} from './repository.js';
+import { validateTargetSpec, MANAGERS_VOLUME_ID, parseTargetAddress, formatRepositoryAddress } from './repository.js';
 
 test('addresses get the form that restic reads', () => {
   const texts = {
@@ -85,5 +79,4 @@ test('each volume of each cluster has its own folder', () => {
   assert.equal(of('db@h1.example'), '/mnt/c1/db@h1.example');
   assert.equal(of(MANAGERS_VOLUME_ID), '/mnt/c1/_managers');
   assert.equal(of('db@a/ü=', '..'), '/mnt/=2e./db@a=2f=c3=bc=3d');
-  assert.equal(formatIndexAddress('sftp:me@h1:/srv/'), 'sftp:me@h1:/srv/_index');
 });

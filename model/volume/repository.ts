@@ -136,8 +136,6 @@ export const extractTargetAddress = (repository: string): string => repository.s
 
 export const extractRepositoryFolder = (repository: string): string => repository.split('/').slice(-2).join('/');
 
-export const formatIndexAddress = (address: string): string => `${parseTargetAddress(address).text}/${INDEX_FOLDER}`;
-
 /**
  * An id may contain a node's name, which can be any text. Unsafe bytes become "=" and two hex digits. With "%" as the
  * escape character, restic would decode them in some addresses and not in others.

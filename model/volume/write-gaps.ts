@@ -44,9 +44,6 @@ export function findMemoryStore(container: ContainerSpec, target: string): Memor
   return hasData(target) || !container.mounts.some((mount) => hasData(mount.target)) ? program : undefined;
 }
 
-export const keepsWritesInMemory = (container: ContainerSpec, target: string): boolean =>
-  findMemoryStore(container, target) !== undefined;
-
 /** SQLite writes its log beside the database. Beside a file that is mounted alone, that is in the container's layer. */
 export function isSqliteFileWithoutLog(container: ContainerSpec, { target, volume_options }: Mount): boolean {
   const file = posix.basename(volume_options?.subpath ?? '');

@@ -39,8 +39,7 @@ export function compareStacks(
 export function diffWithPreviousRevision(
   { number, services }: StackRevision,
   history: readonly StackRevision[],
-  networks: readonly Network[] = [],
 ): ServiceDiff[] | undefined {
   const before = number === 1 ? [] : history.find((other) => other.number === number - 1)?.services;
-  return before && compareStacks(before, services, networks);
+  return before && compareStacks(before, services, []);
 }

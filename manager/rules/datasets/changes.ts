@@ -55,8 +55,7 @@ export const rebindServices = (
   moment: StoreMoment,
   proposed: ProposedServices,
   actor: ChangeActor = 'user',
-  hasConsent = false,
-): Rebinding => rebind(moment.view, proposed, actor, proposeEpoch(moment, hasConsent));
+): Rebinding => rebind(moment.view, proposed, actor, proposeEpoch(moment, false));
 
 /** Returns what a change asks of a user, and what it only tells them. */
 export function findDataRisks(moment: StoreMoment, proposed: ProposedServices, actor: ChangeActor = 'user'): DataRisks {

@@ -18,7 +18,6 @@ const compareWithStored = (view: StoreView, specs: readonly ServiceSpecInput[]):
 export const toPreviewProposal = (view: StoreView, request: PreviewRequest): ChangeProposal => ({
   services: compareWithStored(view, request.specs),
   removed: request.remove_services,
-  populatedVolumes: request.populated_volumes?.values ?? [],
   unstored: request.unstored,
   isRollback: request.is_rollback ?? false,
   skipsBackup: request.skip_backup ?? false,
@@ -37,7 +36,6 @@ export const toDeployProposal = (view: StoreView, request: DeployStackRequest): 
     request.services.flatMap(({ spec }) => spec ?? []),
   ),
   removed: request.remove_services,
-  populatedVolumes: request.convert_folders.map(({ volume }) => volume),
   unstored: { variables: toVariableValues(request.set_variables), secrets: {} },
   isRollback: request.restores !== 0,
   skipsBackup: request.skip_backup ?? false,

@@ -70,7 +70,6 @@ export type ProjectedRecord = { group: RecordGroup } & (
   | { kind: 'stopping'; value: StoppingTarget }
   | { kind: 'certificates'; value: ServedCertificate }
 );
-export type ProjectedRecordKind = ProjectedRecord['kind'];
 
 export const getRecordKey = ({ kind, value }: ProjectedRecord): string =>
   kind === 'peers' ? value.node_id : value.key;

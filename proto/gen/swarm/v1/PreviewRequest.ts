@@ -18,7 +18,6 @@ export interface PreviewRequestInput {
   'stack'?: (string);
   'sources'?: (_swarm_v1_DeploySourcesInput | null);
   'unstored'?: (_swarm_v1_UnstoredValuesInput | null);
-  'populated_volumes'?: (_swarm_v1_StringListInput | null);
   'stopped_services'?: (_swarm_v1_StringListInput | null);
   '_skips_jobs'?: "skips_jobs";
   '_is_rollback'?: "is_rollback";
@@ -28,7 +27,6 @@ export interface PreviewRequestInput {
   '_stack'?: "stack";
   '_sources'?: "sources";
   '_unstored'?: "unstored";
-  '_populated_volumes'?: "populated_volumes";
   '_stopped_services'?: "stopped_services";
 }
 
@@ -44,6 +42,5 @@ export interface PreviewRequest {
   'stack'?: (string);
   'sources'?: (_swarm_v1_DeploySources | null);
   'unstored'?: (_swarm_v1_UnstoredValues | null);
-  'populated_volumes'?: (_swarm_v1_StringList | null);
   'stopped_services'?: (_swarm_v1_StringList | null);
 }
