@@ -2,6 +2,7 @@
  * Decides which events a client receives. The rules are those of Docker's own event stream, so that cluster events and
  * engine events are filtered alike.
  */
+import { hasLabel } from '../model/labels.js';
 import type { ListRequest } from '../proto/gen/swarm/v1/ListRequest.js';
 import { TASK_TYPE, type ApiEvent } from './events.js';
 
@@ -43,12 +44,6 @@ export function matchesEventFilters(filters: EventFilters, { Type, Action, Actor
     (filters.image?.values.some((value) => value === id || value === '') ?? true) &&
     (filters.label?.values.every((value) => hasLabel(attributes, value)) ?? true)
   );
-}
-
-function hasLabel(attributes: Readonly<Record<string, string>>, labelFilter: string): boolean {
-  const equalsIndex = labelFilter.indexOf('=');
-  if (equalsIndex < 0) return Object.hasOwn(attributes, labelFilter);
-  return attributes[labelFilter.slice(0, equalsIndex)] === labelFilter.slice(equalsIndex + 1);
 }
 
 const canMatchScope = ({ scope, type }: EventFilters, scopeName: string, isType: (type: string) => boolean): boolean =>

@@ -1,6 +1,7 @@
 /** Converts the Docker engine's API responses to the agent's own types (engine.ts). All functions are pure. */
 import { getImagesFolder, type EngineStorage } from '../../engine/images/folder.js';
 import type { ContainerInfo, ContainerInspectInfo, HealthConfig, ImageInfo, NetworkInspectInfo } from 'dockerode';
+import { dropPlaceholders } from '../../engine/images/remove.js';
 import { isTaskContainer } from '../../engine/own-containers.js';
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { DOCKER_HUB_CONFIG_KEY } from '../../model/image/reference.js';
@@ -335,8 +336,6 @@ export function toNetworkEvent({ Type, Action, Actor }: RawEngineEvent): Network
  * names. Engines that store images in containerd list a name with a digest as a tag.
  */
 export function listUntaggedImageNames(images: readonly ImageInfo[]): string[] {
-  const dropPlaceholders = (names: string[] | null | undefined): string[] =>
-    (names ?? []).filter((name) => !name.includes('<none>'));
   return images
     .filter(({ RepoTags }) => dropPlaceholders(RepoTags).every((name) => name.includes('@')))
     .sort((a, b) => a.Created - b.Created)

@@ -3,7 +3,7 @@
  * columns are not in the default table.
  */
 import type { PortConfig, Service, ServiceSpec } from '../../proto/types.js';
-import { getJobSize } from '../../model/service/mode.js';
+import { getJobSize, getServiceMode } from '../../model/service/mode.js';
 import { formatFamiliarImage, shortenId } from '../../lib/human.js';
 import type { ListColumn } from './list.js';
 
@@ -54,11 +54,7 @@ export function listRunningImageNotes(rows: readonly ServiceRow[]): string[] {
 }
 
 /** Returns the mode as lists show it. */
-function formatMode({ mode }: ServiceSpec): string {
-  if (mode.global) return 'global';
-  if (mode.replicated_job) return 'replicated job';
-  return mode.global_job ? 'global job' : 'replicated';
-}
+const formatMode = (spec: ServiceSpec): string => getServiceMode(spec).replace('_', ' ');
 
 /**
  * Returns "running/desired". For a job, it adds how many of all its tasks have completed. The total of a global job is

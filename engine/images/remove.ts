@@ -12,7 +12,7 @@ export interface NamedImage {
 }
 
 /** Engines before 25 write "<none>" for missing names. */
-const dropPlaceholders = (names: NamedImage['RepoTags']): string[] =>
+export const dropPlaceholders = (names: NamedImage['RepoTags']): string[] =>
   (names ?? []).filter((name) => !name.includes('<none>'));
 
 /**

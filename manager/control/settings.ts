@@ -22,13 +22,14 @@ import { getCurrentRootSigner, getActiveSigner } from '../access/ca/cluster.js';
 import { beginRotation } from '../access/ca/rotation.js';
 import { rotateJoinToken } from '../access/ca/tokens.js';
 import { computeNextUnlockKey } from '../access/ca/unlock-key.js';
+import { requireCluster } from '../rules/objects/resolve.js';
 import { assertVersion } from '../rules/objects/versions.js';
 import { checkPoolsUsable, validateAddressing } from '../rules/validate/addressing.js';
 import { checkLabels } from '../rules/validate/labels.js';
 import { checkWireguardPort } from '../rules/validate/network-spec.js';
 import { checkKnownEnum } from '../rules/validate/errors.js';
 import { checkRouteSettings, mergeRouteSettings } from '../rules/validate/route-settings.js';
-import type { Store, StoreView } from '../store/types.js';
+import type { Store } from '../store/types.js';
 import { checkExecForStandby } from '../rules/validate/standby.js';
 
 const CERT_EXPIRY_MIN_NANOS = 3600e9; // one hour, as in Docker
@@ -153,12 +154,6 @@ export class SettingsApi {
     const options = { now: this.#clock.now(), random: this.#random, identity: this.#identity.current };
     return beginRotation({ ...cluster, spec: spec ?? cluster.spec }, newRoot, options);
   }
-}
-
-function requireCluster(view: StoreView): Cluster {
-  const cluster = view.cluster();
-  if (!cluster) throw swarmError('NOT_FOUND', { kind: 'cluster', ref: 'default' });
-  return cluster;
 }
 
 /** Throws if a setting is invalid. Zero means Docker's default. */

@@ -3,11 +3,10 @@
  * created on first use.
  */
 import type { Clock, Millis } from '../../../lib/clock.js';
-import { swarmError } from '../../../lib/errors.js';
 import type { Random } from '../../../lib/random.js';
 import type { ApiCa } from '../../../proto/gen/swarm/v1/ApiCa.js';
 import { makeCluster } from '../../../proto/objects.js';
-import type { Cluster } from '../../../proto/types.js';
+import { requireCluster } from '../../rules/objects/resolve.js';
 import type { Store, StoreView } from '../../store/types.js';
 import { createRoot, issueApiTlsCertificate } from './issue.js';
 
@@ -53,10 +52,4 @@ export async function issueGrantCertificate(
 ): Promise<string> {
   const issuer = await createRoot(requireCluster(view).id, validity.now, random, ROOT_NAME);
   return issueApiTlsCertificate(issuer, csr, { name, hosts: [] }, validity, random);
-}
-
-function requireCluster(view: StoreView): Cluster {
-  const cluster = view.cluster();
-  if (!cluster) throw swarmError('NOT_FOUND', { kind: 'cluster', ref: 'default' });
-  return cluster;
 }

@@ -23,8 +23,9 @@ import type { Caller } from '../../../proto/rpc/caller.js';
 import { readNodeCertificate } from '../../../proto/rpc/certificate.js';
 import { unary, type RpcCallContext } from '../../../proto/rpc/handlers.js';
 import type { LiveIdentity } from '../../../proto/rpc/identity.js';
-import type { Cluster, Node, NodeRole } from '../../../proto/types.js';
+import type { Node, NodeRole } from '../../../proto/types.js';
 import { checkMayBecomeManager } from '../../rules/objects/levels.js';
+import { requireCluster } from '../../rules/objects/resolve.js';
 import { checkManagersMax, getEffectiveRole } from '../../rules/objects/role.js';
 import type { Store, StoreView } from '../../store/types.js';
 import { getTrustedRootsPem, getActiveSigner } from './cluster.js';
@@ -249,10 +250,4 @@ function requireNode(view: StoreView, id: string): Node {
   const node = view.nodes.get(id);
   if (!node) throw swarmError('NODE_REMOVED', { id });
   return node;
-}
-
-function requireCluster(view: StoreView): Cluster {
-  const cluster = view.cluster();
-  if (!cluster) throw swarmError('NOT_FOUND', { kind: 'cluster', ref: 'default' });
-  return cluster;
 }

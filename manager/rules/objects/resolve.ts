@@ -6,6 +6,7 @@ import { formatContainerName, mayReferToTask, formatTaskName } from '../../../mo
 import type {
   AlertChannel,
   BackupTarget,
+  Cluster,
   Config,
   DnsZone,
   Grant,
@@ -78,6 +79,12 @@ function resolveSecretOrConfig<T extends Secret | Config>(kind: string, table: N
   );
   const candidates = exact ? [] : [...table.values()].filter(isPayloadListed);
   return resolve(kind, ref, exact, candidates, ({ spec }) => spec.name);
+}
+
+export function requireCluster(view: StoreView): Cluster {
+  const cluster = view.cluster();
+  if (!cluster) throw swarmError('NOT_FOUND', { kind: 'cluster', ref: 'default' });
+  return cluster;
 }
 
 export const resolveService = (view: StoreView, ref: string): Service => resolveNamed('service', view.services, ref);

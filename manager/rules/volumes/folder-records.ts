@@ -15,10 +15,11 @@ import { formatFolderRecordName, listMountedFolders, mountsFolder } from '../../
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import { hasAnyGoodBackup } from '../../../model/volume/secondary-backups.js';
 import { makeVolumePolicy } from '../../../proto/blank.js';
-import { isSameMessage, makeVolume } from '../../../proto/objects.js';
+import { makeVolume } from '../../../proto/objects.js';
 import type { BackupPolicy, Service, Task, Volume } from '../../../proto/types.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 import { findFreeId, formatNodeName } from './find.js';
+import { diffRecords } from './records.js';
 import { hasHeldBackup } from './retention.js';
 import { withSecondaryBackups, type DefaultCoverage } from './secondary-backups.js';
 import { withWriteGap } from './write-gap.js';
@@ -197,13 +198,4 @@ function findFolderCoverage(
   });
   const stacks = covering.map(({ stack }) => stack).sort();
   return covering[0] && user && { policy: buildInheritedPolicy(covering[0].policy, user.service.spec.name), stacks };
-}
-
-function diffRecords(stored: readonly Volume[], next: readonly Volume[]): StoreChange[] {
-  const written = next.flatMap((object): StoreChange[] => {
-    const old = stored.find(({ id }) => id === object.id);
-    return isSameMessage(old, object) ? [] : [{ action: old ? 'update' : 'create', kind: 'volume', object }];
-  });
-  const gone = stored.filter(({ id }) => !next.some((volume) => volume.id === id));
-  return [...written, ...gone.map((object): StoreChange => ({ action: 'remove', kind: 'volume', object }))];
 }

@@ -449,7 +449,7 @@ function computePurposes({ name, purposes }: Volume, mountingServices: readonly 
   return [...new Set([...current.sort(), ...purposes])].slice(0, limits.volume_former_services_max).sort();
 }
 
-function diffRecords(stored: readonly Volume[], next: readonly Volume[]): StoreChange[] {
+export function diffRecords(stored: readonly Volume[], next: readonly Volume[]): StoreChange[] {
   const written = next.flatMap((object): StoreChange[] => {
     const old = stored.find(({ id }) => id === object.id);
     return isSameMessage(old, object) ? [] : [{ action: old ? 'update' : 'create', kind: 'volume', object }];

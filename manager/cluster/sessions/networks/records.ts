@@ -39,6 +39,7 @@ import { getDataPathPort } from '../../../rules/networks/reserved-ports.js';
 import { isExcludedFromTraffic } from '../../../rules/tasks/canary-traffic.js';
 import { isOnLostNode } from '../../../rules/tasks/task.js';
 import { findVolumeStopReason } from '../../../rules/volumes/slot-volumes.js';
+import { findIngress } from '../../../store/references.js';
 import type { StoreView } from '../../../store/types.js';
 import { isAssigned } from '../assignments.js';
 import { isCheckedByName } from './checked-by-name.js';
@@ -321,10 +322,7 @@ export const listAttachedNetworkIds = (node: Node, view: StoreView): string[] =>
     return spec && (!spec.ingress || spec.extension) ? [network_id] : [];
   });
 
-export function findIngressNetwork(view: StoreView): Network | undefined {
-  for (const network of view.networks.values()) if (network.spec.ingress && !network.spec.extension) return network;
-  return undefined;
-}
+export const findIngressNetwork = (view: StoreView): Network | undefined => findIngress(view.networks.values());
 
 /** Returns the address at which other nodes reach the node's end of overlay networks. */
 export const getDataPathAddr = ({
