@@ -1,5 +1,6 @@
-/** Creates folders at paths that users provide, and converts file system errors into messages for users. */
+/** Creates and syncs folders, and converts file system errors into messages for users. */
 import { accessSync, constants, existsSync, mkdirSync, statSync } from 'node:fs';
+import { open } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { getErrorMessage, SwarmError, swarmError } from './errors.js';
 
@@ -11,6 +12,12 @@ export function ensureFolder(path: string, mode = 0o700): void {
   } catch (error) {
     throw toFileError('FILE_UNWRITABLE', path, error);
   }
+}
+
+/** Calls fsync on a folder, which makes the creation, renaming and removal of its files durable. */
+export async function syncFolder(path: string): Promise<void> {
+  await using folder = await open(path);
+  await folder.sync();
 }
 
 /**

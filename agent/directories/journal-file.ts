@@ -1,7 +1,7 @@
 /** Stores the write journal, which records which services have written to which directories on this node, as a file. */
-import { access, constants, link, open, readdir, readFile, rename, writeFile } from 'node:fs/promises';
+import { access, constants, link, readdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { toFileError, isMissingFile } from '../../lib/files.js';
+import { syncFolder, toFileError, isMissingFile } from '../../lib/files.js';
 import type { JournalStorage } from './write-journal.js';
 
 const JOURNAL_FILE_NAME = 'swarm-writes.json';
@@ -31,8 +31,7 @@ export function createJournalFile(engineFolder: string, stateDir: string): Journ
       try {
         await writeFile(`${path}.new`, text, { flush: true, mode: 0o600 });
         await rename(`${path}.new`, path);
-        const folder = await open(dirname(path));
-        await folder.sync().finally(() => folder.close());
+        await syncFolder(dirname(path));
       } catch (error) {
         throw toFileError('FILE_UNWRITABLE', path, error);
       }

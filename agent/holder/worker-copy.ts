@@ -4,7 +4,7 @@ import { link, mkdir, open, readdir, rename, rm, writeFile } from 'node:fs/promi
 import { dirname, join } from 'node:path';
 import { readDiskSpace } from '../../lib/disk.js';
 import { ignoreCodes, swarmError, tryCall } from '../../lib/errors.js';
-import { toFileError } from '../../lib/files.js';
+import { syncFolder, toFileError } from '../../lib/files.js';
 import type { Log } from '../../lib/log.js';
 import { Mutex } from '../../lib/mutex.js';
 import { STATE_FILE, type WorkerCopyCalls } from '../../model/node/worker-copies.js';
@@ -107,9 +107,4 @@ async function replaceFile(
     await rm(draft, { force: true });
   }
   await syncFolder(dirname(path));
-}
-
-async function syncFolder(path: string): Promise<void> {
-  await using folder = await open(path);
-  await folder.sync();
 }

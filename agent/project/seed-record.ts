@@ -7,10 +7,11 @@
  * folder that it was written for, and is included when the volume is moved to another node or backed up.
  */
 import { readFileSync, statSync } from 'node:fs';
-import { open, rename, writeFile } from 'node:fs/promises';
+import { rename, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { usesCustomDriver, type EngineVolume } from '../../engine/archives/volume-folder.js';
 import type { Millis } from '../../lib/clock.js';
+import { syncFolder } from '../../lib/files.js';
 import { trySystemCall } from '../../lib/system-errors.js';
 import type { MovedSeed } from '../../model/project/calls.js';
 import { isRelativePath, serializeManifest, parseManifest } from '../../model/project/manifest.js';
@@ -123,6 +124,5 @@ export async function writeSeed(volume: EngineVolume, { base, taskPaths, ...rest
   const path = getSiblingPath(volume, SEED_FILE_NAME);
   await writeFile(`${path}.new`, JSON.stringify(stored), { flush: true, mode: 0o600 });
   await rename(`${path}.new`, path);
-  const folder = await open(dirname(path));
-  await folder.sync().finally(() => folder.close());
+  await syncFolder(dirname(path));
 }

@@ -6,6 +6,7 @@ import { dirname, join, posix } from 'node:path';
 import type { Clock, Millis } from '../../lib/clock.js';
 import { hasSqliteName } from '../../lib/database-files.js';
 import { getErrorMessage, hasCode, swarmError } from '../../lib/errors.js';
+import { syncFolder } from '../../lib/files.js';
 import type { Log } from '../../lib/log.js';
 import { Mutex } from '../../lib/mutex.js';
 import { SQLITE } from '../../lib/programs.js';
@@ -219,6 +220,5 @@ async function hasChangedSince(database: FileHandle, { endedAt }: EndedUse, ranA
 async function createMarker(path: string): Promise<void> {
   await mkdir(dirname(path), { recursive: true, mode: 0o700 });
   await writeFile(path, '', { flush: true });
-  await using folder = await open(dirname(path));
-  await folder.sync();
+  await syncFolder(dirname(path));
 }

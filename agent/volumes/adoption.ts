@@ -11,13 +11,13 @@
  * mount a volume and never start.
  */
 import { existsSync, opendirSync, renameSync } from 'node:fs';
-import { open } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { syncToDisk, isPlainVolume, type EngineVolume } from '../../engine/archives/volume-folder.js';
 import { openArchive } from '../../engine/archives/volume-root.js';
 import { isTaskContainer, classifyOwnContainer } from '../../engine/own-containers.js';
 import { formatRfc3339, type Clock } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
+import { syncFolder } from '../../lib/files.js';
 import { ASIDE_STACK_LABEL, getVolumeCreator } from '../../model/access/volume-owners.js';
 import { isFolderRecordName } from '../../model/volume/host-folder.js';
 import { revertReplacement } from '../host-folders/replace.js';
@@ -193,8 +193,5 @@ function hasFiles(folder: string): boolean {
 
 /** Syncs the parent folders, so that the creation or removal of these paths is durable. */
 async function syncParentFolders(...paths: string[]): Promise<void> {
-  for (const path of paths) {
-    const parent = await open(dirname(path));
-    await parent.sync().finally(() => parent.close());
-  }
+  for (const path of paths) await syncFolder(dirname(path));
 }

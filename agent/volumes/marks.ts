@@ -9,10 +9,10 @@
  * folder last changed.
  */
 import { accessSync, constants, existsSync, readFileSync } from 'node:fs';
-import { open, rename, rm, writeFile } from 'node:fs/promises';
+import { rename, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { usesCustomDriver, type EngineVolume } from '../../engine/archives/volume-folder.js';
-import { toFileError } from '../../lib/files.js';
+import { syncFolder, toFileError } from '../../lib/files.js';
 import { trySystemCall } from '../../lib/system-errors.js';
 import type { VolumeFinding } from '../../model/volume/calls/survey.js';
 import { parseNotice } from '../../model/volume/successors.js';
@@ -107,8 +107,7 @@ async function replaceFile(path: string, line: string): Promise<void> {
       await writeFile(`${path}.new`, `${line}\n`, { flush: true });
       await rename(`${path}.new`, path);
     }
-    const folder = await open(dirname(path));
-    await folder.sync().finally(() => folder.close());
+    await syncFolder(dirname(path));
   } catch (error) {
     throw toFileError('FILE_UNWRITABLE', path, error);
   }

@@ -10,7 +10,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, open, readFile, rename, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { getErrorMessage, swarmError } from '../../lib/errors.js';
-import { toFileError } from '../../lib/files.js';
+import { syncFolder, toFileError } from '../../lib/files.js';
 import type { Log } from '../../lib/log.js';
 
 const SPARE_FOLDER = 'spare';
@@ -117,12 +117,6 @@ export async function writeFileDurably(path: string, content: string | Uint8Arra
   }
   await rename(temporary, path);
   await syncFolder(dirname(path));
-}
-
-/** Calls fsync on a folder, which makes the creation, renaming and removal of its files durable. */
-export async function syncFolder(path: string): Promise<void> {
-  await using folder = await open(path, 'r');
-  await folder.sync();
 }
 
 async function isExposed(path: string, mode: number): Promise<boolean> {

@@ -12,9 +12,10 @@ import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promise
 import { join } from 'node:path';
 import { formatRfc3339, type Clock } from '../../lib/clock.js';
 import { getErrorMessage, swarmError } from '../../lib/errors.js';
+import { syncFolder } from '../../lib/files.js';
 import type { Log } from '../../lib/log.js';
 import { CHECKOUTS_FOLDER } from '../../model/follow/folders.js';
-import { restoreFromCopies, removeWithCopy, syncFolder, writeWithCopy } from './copies.js';
+import { restoreFromCopies, removeWithCopy, writeWithCopy } from './copies.js';
 
 export interface NodeState {
   format: 1;

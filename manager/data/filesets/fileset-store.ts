@@ -12,6 +12,7 @@ import { join } from 'node:path';
 import type { Clock, Millis } from '../../../lib/clock.js';
 import { readDiskSpace, isDiskFull } from '../../../lib/disk.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
+import { syncFolder } from '../../../lib/files.js';
 import { limits } from '../../../lib/limits.js';
 import { assembleFileset, readFileset, verifyFileset, type Fileset } from '../../../model/project/fileset.js';
 import {
@@ -136,8 +137,7 @@ export class FilesetStore {
   async #commitDraft(fileset: FilesetRef, draft: string): Promise<void> {
     await verifyFileset(createReadStream(this.#getPath(draft)), fileset.digest);
     await rename(this.#getPath(draft), this.#getPath(getFilesetKey(fileset)));
-    const folder = await open(this.#folder);
-    await folder.sync().finally(() => folder.close());
+    await syncFolder(this.#folder);
     this.#usedAt.delete(draft);
     this.#touch(getFilesetKey(fileset));
   }
