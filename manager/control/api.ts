@@ -383,7 +383,6 @@ function createHandlers(options: ClusterApiOptions): Handlers {
 
     addAlertChannel: (request, call) => alertChannels.add(request, call),
     listAlertChannels: () => alertChannels.list(),
-    getAlertChannel: ({ ref }) => alertChannels.get(ref),
     testAlertChannel: ({ ref }, call) => alertChannels.test(ref, call),
     removeAlertChannel: ({ ref }, call) => alertChannels.remove(ref, call),
     setSilence: (request, { author }) => silences.set(request, author),

@@ -110,7 +110,6 @@ export const CLUSTER_CALL_ROLES = {
 
   addAlertChannel: 'admin',
   listAlertChannels: 'view',
-  getAlertChannel: 'view',
   testAlertChannel: 'admin',
   removeAlertChannel: 'admin',
   getHealth: 'view',

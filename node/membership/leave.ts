@@ -10,7 +10,7 @@ import { findHostData } from '../../agent/volumes/host-data.js';
 import { EngineClient } from '../../engine/client.js';
 import { NODE_LABEL } from '../../engine/labels.js';
 import { classifyOwnContainer, isTaskContainer } from '../../engine/own-containers.js';
-import { getErrorMessage, ignoreSwarmError, swarmError, SwarmError } from '../../lib/errors.js';
+import { getErrorMessage, ignoreSwarmError, swarmError, type SwarmError } from '../../lib/errors.js';
 import { describeHeldBackups, listLeaveWarnings } from '../../model/warnings/leave.js';
 import type { LeaveRequest } from '../../proto/gen/swarm/v1/LeaveRequest.js';
 import type { LeaveResponseInput } from '../../proto/gen/swarm/v1/LeaveResponse.js';

@@ -80,7 +80,6 @@ export interface ControlCalls {
   TakeDnsName: { request: import("./swarm/v1/TakeDnsNameRequest.js").TakeDnsNameRequest; answer: import("./swarm/v1/TakeDnsNameResponse.js").TakeDnsNameResponse; answerName: "TakeDnsNameResponse"; isStream: false };
   AddAlertChannel: { request: import("./swarm/v1/AddAlertChannelRequest.js").AddAlertChannelRequest; answer: import("./swarm/v1/AddAlertChannelResponse.js").AddAlertChannelResponse; answerName: "AddAlertChannelResponse"; isStream: false };
   ListAlertChannels: { request: import("./swarm/v1/ListAlertChannelsRequest.js").ListAlertChannelsRequest; answer: import("./swarm/v1/ListAlertChannelsResponse.js").ListAlertChannelsResponse; answerName: "ListAlertChannelsResponse"; isStream: false };
-  GetAlertChannel: { request: import("./swarm/v1/GetRequest.js").GetRequest; answer: import("./swarm/v1/AlertChannel.js").AlertChannel; answerName: "AlertChannel"; isStream: false };
   TestAlertChannel: { request: import("./swarm/v1/GetRequest.js").GetRequest; answer: import("./swarm/v1/TestAlertChannelResponse.js").TestAlertChannelResponse; answerName: "TestAlertChannelResponse"; isStream: false };
   RemoveAlertChannel: { request: import("./swarm/v1/GetRequest.js").GetRequest; answer: import("./swarm/v1/RemoveAlertChannelResponse.js").RemoveAlertChannelResponse; answerName: "RemoveAlertChannelResponse"; isStream: false };
   GetHealth: { request: import("./swarm/v1/GetHealthRequest.js").GetHealthRequest; answer: import("./swarm/v1/Health.js").Health; answerName: "Health"; isStream: false };

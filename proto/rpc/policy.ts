@@ -138,7 +138,6 @@ const METHOD_POLICIES: Record<string, Record<string, MethodPolicy>> = {
     TakeDnsName: acts(USERS),
     AddAlertChannel: acts(USERS),
     ListAlertChannels: reads(USERS),
-    GetAlertChannel: reads(USERS),
     TestAlertChannel: acts(USERS),
     RemoveAlertChannel: removes(USERS),
     GetHealth: reads(USERS),

@@ -18,7 +18,7 @@ import { callAs, labelsOf, PASSWORD, serviceOf, twoStacks, whole } from '../../t
 /** These repeat the table on purpose, so that no role is set or changed in passing. All other calls need `admin`. */
 const FOR_VIEW = `getCluster listNodes getNode listServices getService getRevisionNeeds listServiceRevisions
   listStackRevisions listTasks getTask explainTask listSecrets getSecret listConfigs getConfig listNetworks getNetwork
-  listAlertChannels getAlertChannel getHealth listSilences listBackups listVolumes getVolume measureVolumes watch
+  listAlertChannels getHealth listSilences listBackups listVolumes getVolume measureVolumes watch
   serviceLogs searchLogs timeline getUsage listRoutes listDnsZones getDnsZone listAnonymousVolumes
   listStackBackups listBackupSets countDisruptions listStackVariables listStackFollows listRemovedStacks
   readFollowLog`.split(/\s+/);

@@ -169,7 +169,6 @@ export const RESPONSE_REDACTORS: {
   listDnsZones: unchanged,
 
   listAlertChannels: unchanged,
-  getAlertChannel: unchanged,
   getHealth: unchanged,
   listSilences: unchanged,
 

@@ -9,7 +9,6 @@ import type { AddCertificateResponseInput as _swarm_v1_AddCertificateResponseInp
 import type { AddDnsZoneRequestInput as _swarm_v1_AddDnsZoneRequestInput, AddDnsZoneRequest as _swarm_v1_AddDnsZoneRequest } from '../../swarm/v1/AddDnsZoneRequest.js';
 import type { AddGrantRequestInput as _swarm_v1_AddGrantRequestInput, AddGrantRequest as _swarm_v1_AddGrantRequest } from '../../swarm/v1/AddGrantRequest.js';
 import type { AddGrantResponseInput as _swarm_v1_AddGrantResponseInput, AddGrantResponse as _swarm_v1_AddGrantResponse } from '../../swarm/v1/AddGrantResponse.js';
-import type { AlertChannelInput as _swarm_v1_AlertChannelInput, AlertChannel as _swarm_v1_AlertChannel } from '../../swarm/v1/AlertChannel.js';
 import type { BackupPreviewInput as _swarm_v1_BackupPreviewInput, BackupPreview as _swarm_v1_BackupPreview } from '../../swarm/v1/BackupPreview.js';
 import type { BackupStackRequestInput as _swarm_v1_BackupStackRequestInput, BackupStackRequest as _swarm_v1_BackupStackRequest } from '../../swarm/v1/BackupStackRequest.js';
 import type { BackupTargetInput as _swarm_v1_BackupTargetInput, BackupTarget as _swarm_v1_BackupTarget } from '../../swarm/v1/BackupTarget.js';
@@ -479,15 +478,6 @@ export interface ControlClient extends grpc.Client {
   followStack(argument: _swarm_v1_FollowStackRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_StackFollow>): grpc.ClientUnaryCall;
   followStack(argument: _swarm_v1_FollowStackRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_StackFollow>): grpc.ClientUnaryCall;
   followStack(argument: _swarm_v1_FollowStackRequestInput, callback: grpc.requestCallback<_swarm_v1_StackFollow>): grpc.ClientUnaryCall;
-  
-  GetAlertChannel(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_AlertChannel>): grpc.ClientUnaryCall;
-  GetAlertChannel(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_AlertChannel>): grpc.ClientUnaryCall;
-  GetAlertChannel(argument: _swarm_v1_GetRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_AlertChannel>): grpc.ClientUnaryCall;
-  GetAlertChannel(argument: _swarm_v1_GetRequestInput, callback: grpc.requestCallback<_swarm_v1_AlertChannel>): grpc.ClientUnaryCall;
-  getAlertChannel(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_AlertChannel>): grpc.ClientUnaryCall;
-  getAlertChannel(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_AlertChannel>): grpc.ClientUnaryCall;
-  getAlertChannel(argument: _swarm_v1_GetRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_AlertChannel>): grpc.ClientUnaryCall;
-  getAlertChannel(argument: _swarm_v1_GetRequestInput, callback: grpc.requestCallback<_swarm_v1_AlertChannel>): grpc.ClientUnaryCall;
   
   GetBackupTarget(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_BackupTarget>): grpc.ClientUnaryCall;
   GetBackupTarget(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_BackupTarget>): grpc.ClientUnaryCall;
@@ -1466,8 +1456,6 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   FollowStack: grpc.handleUnaryCall<_swarm_v1_FollowStackRequest, _swarm_v1_StackFollowInput>;
   
-  GetAlertChannel: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_AlertChannelInput>;
-  
   GetBackupTarget: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_BackupTargetInput>;
   
   GetBuildSecrets: grpc.handleUnaryCall<_swarm_v1_GetBuildSecretsRequest, _swarm_v1_GetBuildSecretsResponseInput>;
@@ -1713,7 +1701,6 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   FindProjectVolumes: MethodDefinition<_swarm_v1_FindProjectVolumesRequestInput, _swarm_v1_FindProjectVolumesResponseInput, _swarm_v1_FindProjectVolumesRequest, _swarm_v1_FindProjectVolumesResponse>
   FollowRun: MethodDefinition<_swarm_v1_FollowRunRequestInput, _swarm_v1_TaskInput, _swarm_v1_FollowRunRequest, _swarm_v1_Task>
   FollowStack: MethodDefinition<_swarm_v1_FollowStackRequestInput, _swarm_v1_StackFollowInput, _swarm_v1_FollowStackRequest, _swarm_v1_StackFollow>
-  GetAlertChannel: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_AlertChannelInput, _swarm_v1_GetRequest, _swarm_v1_AlertChannel>
   GetBackupTarget: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_BackupTargetInput, _swarm_v1_GetRequest, _swarm_v1_BackupTarget>
   GetBuildSecrets: MethodDefinition<_swarm_v1_GetBuildSecretsRequestInput, _swarm_v1_GetBuildSecretsResponseInput, _swarm_v1_GetBuildSecretsRequest, _swarm_v1_GetBuildSecretsResponse>
   GetCluster: MethodDefinition<_swarm_v1_GetClusterRequestInput, _swarm_v1_ClusterInput, _swarm_v1_GetClusterRequest, _swarm_v1_Cluster>
