@@ -27,7 +27,7 @@ const PARTS = ['resident', 'files', 'young', 'old', 'native', 'objects', 'code',
 
 async function update({ managers }: Cluster, service: number, version: number): Promise<void> {
   const ref = serviceName(service);
-  const spec = { ...serviceSpec(service, version), update_config: { parallelism: 0, monitor: 1 } };
+  const spec = { ...serviceSpec(service, { version }), update_config: { parallelism: 0, monitor: 1 } };
   await managers.call(`update ${ref}`, async (control) => {
     const stored = await unary(control, 'GetService', { ref });
     await unary(control, 'UpdateService', { ref, version: stored.version?.index ?? 0, spec });

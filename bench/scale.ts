@@ -32,7 +32,9 @@ interface Settings {
 
 /** `checkout`: that of another commit. Its managers get its own simulated nodes, since agents change with them. */
 async function runCase(lab: Lab, size: Case, settings: Settings, checkout?: string): Promise<Result> {
-  const { steps, patience, limit, profile } = settings;
+  const { patience, limit, profile } = settings;
+  // A task waits for the node that has its data.
+  const steps = settings.steps.filter(({ name }) => name !== 'lose' || !size.hasData);
   const folder = join(profile ?? join(tmpdir(), lab.name), size.name);
   if (profile !== undefined) {
     mkdirSync(folder, { recursive: true });

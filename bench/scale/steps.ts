@@ -9,6 +9,7 @@ import { unary } from '../../proto/rpc/client.js';
 import type { Network, Task } from '../../proto/types.js';
 import { unless, type Cluster } from './cluster.js';
 import { get } from './get.js';
+import { sum } from './nodes.js';
 import { differences } from './records.js';
 import type { Stopwatch } from './stopwatch.js';
 import { networkName, networksFor, REPLICAS, serviceName, serviceSpec } from './workload.js';
@@ -64,7 +65,8 @@ async function join(cluster: Cluster, stopwatch: Stopwatch): Promise<void> {
 }
 
 async function create(cluster: Cluster, stopwatch: Stopwatch, signal: AbortSignal): Promise<void> {
-  const { services } = cluster.size;
+  const { services, hasData } = cluster.size;
+  const specs = Array.from({ length: services }, (_, index) => serviceSpec(index, { hasData }));
   const createAll = async (count: number, what: string, one: (index: number) => Promise<void>): Promise<void> => {
     const queue = Array.from({ length: count }).keys();
     let done = 0;
@@ -79,10 +81,10 @@ async function create(cluster: Cluster, stopwatch: Stopwatch, signal: AbortSigna
     await Promise.all([...Array.from({ length: CALLS_AT_ONCE }, lane), stopwatch.until(lacking, 10)]);
     stopwatch.mark(`${what} created`);
   };
-  cluster.tasks = services * REPLICAS;
+  cluster.tasks = sum(specs.map(({ mode }) => Number(mode?.replicated?.replicas)));
   await createAll(networksFor(services), 'networks', (index) => createNetwork(cluster, networkName(index)));
   await createAll(services, 'services', (index) =>
-    createOnce(cluster, serviceName(index), (control) => unary(control, 'CreateService', { spec: serviceSpec(index) })),
+    createOnce(cluster, serviceName(index), (control) => unary(control, 'CreateService', { spec: must(specs[index], 'a service') })),
   );
   await untilAllRun(cluster, stopwatch, AIMS.create);
 }
@@ -134,7 +136,7 @@ async function update(cluster: Cluster, stopwatch: Stopwatch): Promise<void> {
   for (let slot = 1; slot <= REPLICAS; slot++) slots.expectUpdate(`${ref}.${slot}`);
   await managers.call(`update ${ref}`, async (control) => {
     const { version } = await unary(control, 'GetService', { ref });
-    await unary(control, 'UpdateService', { ref, version: version?.index ?? 0, spec: serviceSpec(0, 2) });
+    await unary(control, 'UpdateService', { ref, version: version?.index ?? 0, spec: serviceSpec(0, { version: 2 }) });
   });
   await stopwatch.until(async () => {
     const { update_status } = await managers.call(`read ${ref}`, (control) => unary(control, 'GetService', { ref }));

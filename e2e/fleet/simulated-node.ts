@@ -14,10 +14,12 @@ import { formatTaskName } from '../../model/task/name.js';
 import { SAMPLE_INTERVAL } from '../../model/usage/use.js';
 import type { LiveIdentity } from '../../proto/rpc/identity.js';
 import { computeTlsInfo } from '../../proto/rpc/roots.js';
-import type { NodeDescription } from '../../proto/types.js';
+import { openTunnel } from '../../proto/rpc/tunnel.js';
+import type { NodeDescription, WriteRecord } from '../../proto/types.js';
 import { MACHINE, measure } from './made-up-use.js';
 import type { Run, Testimony } from './orders.js';
 import { SimulatedTasks } from './simulated-tasks.js';
+import { SimulatedVolumes } from './simulated-volumes.js';
 import { skimmingTransport } from './skimming-transport.js';
 import { Witness } from './witness.js';
 
@@ -57,6 +59,7 @@ export class SimulatedNode {
   readonly #sessions: SessionClient;
   readonly #outbox: SampleOutbox;
   readonly #witness: Witness | undefined;
+  readonly #volumes: SimulatedVolumes;
   #managers: readonly string[];
   /** A session gets the list of managers before its assignments. */
   #listedBy = '';
@@ -66,12 +69,16 @@ export class SimulatedNode {
     this.#options = options;
     this.#managers = [options.manager];
     this.#witness = isWitness ? new Witness() : undefined;
+    this.#volumes = new SimulatedVolumes(clock, log);
     const reporter = new StatusReporter({ clock });
     this.tasks = new SimulatedTasks({
       clock,
       reporter,
-      onRun: (what, task) =>
-        onRun({ what, at: clock.now(), node: hostname, taskId: task.id, slot: formatTaskName(task) }),
+      onRun: (what, task) => {
+        onRun({ what, at: clock.now(), node: hostname, taskId: task.id, slot: formatTaskName(task) });
+        if (what === 'started' && this.#volumes.recordStart(task))
+          this.#sessions.setDescription(descriptionOf(options, this.#volumes.records));
+      },
     });
     const start = { name: hostname, isCopy: false };
     const transport = (isWitness ? createGrpcTransport : skimmingTransport)(identity, () => start);
@@ -86,7 +93,7 @@ export class SimulatedNode {
       handlers: this.#handlers(),
     });
     this.#outbox = new SampleOutbox(this.#sessions, clock);
-    this.#sessions.setDescription(descriptionOf(options));
+    this.#sessions.setDescription(descriptionOf(options, []));
     void this.#sessions.run(this.#power.signal);
   }
 
@@ -133,14 +140,19 @@ export class SimulatedNode {
       },
       onNetworkCheck: ({ check_id, ports }, sequence, reply) => {
         // No program listens on a simulated host. It has no kernel, so other checks get no answer.
-        if (ports.length > 0) reply({ network_report: { check_id, sequence } });
+        if (ports.length > 0) reply({ network_report: { check_id, sequence, listening_ports: { ports: [] } } });
       },
-      ...{ onTunnelRequest: nothing, onCopied: nothing, onWithdrawalAck: nothing },
+      onTunnelRequest: ({ id, manager_addr: addr }) =>
+        this.#volumes.serve(openTunnel({ addr, identity: this.#options.identity, id })),
+      ...{ onCopied: nothing, onWithdrawalAck: nothing },
     };
   }
 }
 
-function descriptionOf({ hostname, identity, dataPathAddr }: SimulatedNodeOptions): NodeDescription {
+function descriptionOf(
+  { hostname, identity, dataPathAddr }: SimulatedNodeOptions,
+  writeRecords: readonly WriteRecord[],
+): NodeDescription {
   const engine = { ...new FakeEngine({ clock }).facts, ...MACHINE, hostname };
   return describeNode(engine, {
     allowed: [],
@@ -152,5 +164,6 @@ function descriptionOf({ hostname, identity, dataPathAddr }: SimulatedNodeOption
     pageAt: '',
     problems: { networks: '', encryption: '' },
     tlsInfo: computeTlsInfo(identity.current),
+    writeRecords,
   });
 }
