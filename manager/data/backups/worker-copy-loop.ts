@@ -10,7 +10,8 @@ import { getErrorMessage, SwarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { countPiecesBytes, type BufferList } from '../../../lib/pieces.js';
 import { listWorkersWithCopy, STATE_FILE } from '../../../model/node/worker-copies.js';
-import type { Cluster, Node } from '../../../proto/types.js';
+import { isAtLeast, isTerminal } from '../../../model/task/state.js';
+import type { Cluster, Node, Task } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import type { FilesetStore } from '../filesets/fileset-store.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
@@ -41,6 +42,8 @@ export class WorkerCopyLoop extends KeyedLoop<WorkerCopyOptions> {
   /** By node id: the names of the files for which its copy is complete. */
   readonly #sentNames = new Map<string, string>();
   #pausedUntil: Millis = 0;
+  /** Spares each write a look at all nodes. */
+  #hasWorkers = false;
 
   protected async reconcile(): Promise<void> {
     const { store, clock, createCopy } = this.options;
@@ -106,25 +109,35 @@ export class WorkerCopyLoop extends KeyedLoop<WorkerCopyOptions> {
   }
 
   #schedule(delay: Millis): void {
-    if (listWorkersWithCopy(this.options.store.view).length > 0) this.enqueueAfter(ROUND, delay);
+    if (this.#hasWorkers) this.enqueueAfter(ROUND, delay);
+  }
+  #handleMemberChange(): void {
+    this.#hasWorkers = listWorkersWithCopy(this.options.store.view).length > 0;
+    this.#schedule(CHANGE_DELAY);
   }
   protected enqueueAll(): void {
     this.#sentNames.clear();
-    this.#schedule(CHANGE_DELAY);
+    this.#handleMemberChange();
   }
   protected readonly watches: StoreEventHandlers = {
     ...Object.fromEntries(OBJECT_KINDS.map((kind) => [kind, () => this.#schedule(CHANGE_DELAY)])),
+    cluster: () => this.#handleMemberChange(),
     task: (event) => {
-      const isReport = event.action === 'update' && event.old.status.state === event.object.status.state;
+      const isReport = event.action === 'update' && describeTask(event.old) === describeTask(event.object);
       this.#schedule(isReport ? REPORT_DELAY : CHANGE_DELAY);
     },
     node: (event) => {
       const isReport = event.action === 'update' && describeNode(event.old) === describeNode(event.object);
-      if (!isReport) this.#sentNames.delete(event.object.id);
-      this.#schedule(isReport ? REPORT_DELAY : CHANGE_DELAY);
+      if (isReport) return this.#schedule(REPORT_DELAY);
+      this.#sentNames.delete(event.object.id);
+      this.#handleMemberChange();
     },
   };
 }
+
+/** A restored manager would stop a task of which it lacks the assignment, and repeat a job of which it lacks the end. */
+const describeTask = ({ node_id, desired_state, status }: Task): string =>
+  [node_id, desired_state, isAtLeast(status.state, 'assigned'), isTerminal(status.state)].join();
 
 const describeNode = ({ spec, status, manager_status, description }: Node): string =>
   JSON.stringify([spec, status.state, status.addr, manager_status?.addr, description?.feature_level]);
