@@ -27,6 +27,7 @@ function talk() {
     },
     findListeners: (ports: readonly string[]) =>
       Promise.resolve(ports.map((port) => ({ port, address: '', program: 'nginx' }))),
+    listListeningPorts: () => Promise.resolve(new Set(['tcp/22', 'tcp/80'])),
   };
   const reply = (message: AgentMessageInput): void => void said.push(message);
   const it = new NetworkSessionHandler({ networks, clock, send: reply });
@@ -81,12 +82,12 @@ test('network talk: answers a check with what is in force, or with the reason wh
   fail(new Error('nft is gone'));
   it.handleCheck({ check_id: 'c2', peer_ids: [], ports: [] }, 8, reply);
   await clock.advance(0);
-  it.handleCheck({ check_id: 'c3', peer_ids: [], ports: ['tcp/80'] }, 9, reply);
+  it.handleCheck({ check_id: 'c3', peer_ids: [], ports: ['tcp/80', 'tcp/81'] }, 9, reply);
   await clock.advance(0);
   assert.deepEqual(said, [
     { network_report: { check_id: 'c1', sequence: 7, coded_facts: [MEMBER, ALTERED], notes: ['a narrow path'] } },
     { network_report: { check_id: 'c2', sequence: 8, err: 'nft is gone' } },
-    { network_report: { check_id: 'c3', sequence: 9, listeners: [{ port: 'tcp/80', address: '', program: 'nginx' }] } },
+    { network_report: { check_id: 'c3', sequence: 9, listeners: [{ port: 'tcp/80', address: '', program: 'nginx' }], listening_ports: { ports: ['tcp/22', 'tcp/80'] } } },
   ]);
 });
 

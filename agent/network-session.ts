@@ -45,7 +45,11 @@ export interface SessionNetworks {
   readonly paths: Pick<PathController, 'test' | 'avoidedTasks'>;
   /** Finds programs of the host that listen on these ports. */
   findListeners(ports: readonly string[]): Promise<PortListener[]>;
+  listListeningPorts(): Promise<ReadonlySet<string>>;
 }
+
+/** A media server may have tens of thousands, which would not fit into a report. */
+const REPORTED_PORTS_MAX = 1000;
 
 type SessionProxy = Pick<Proxy, 'update' | 'setAvoidedTasks'>;
 
@@ -134,13 +138,18 @@ export class NetworkSessionHandler {
 
   /** Looks for programs on `ports`, or tests the connectivity to `peer_ids`, or else reports what is applied. */
   async #runCheck({ ports, peer_ids }: NetworkCheck): Promise<Partial<NetworkReport>> {
-    if (ports.length > 0) return { listeners: await this.#networks.findListeners(ports) };
+    if (ports.length > 0) return this.#reportListeners(ports);
     if (peer_ids.length > 0) return { paths: (await this.#networks.paths.test(peer_ids)).paths };
     const [applied, { facts, notes }] = await Promise.all([
       this.#networks.readAppliedFacts(),
       this.#networks.paths.test([]),
     ]);
     return { coded_facts: [...applied, ...facts], notes };
+  }
+  async #reportListeners(ports: readonly string[]): Promise<Partial<NetworkReport>> {
+    const all = await this.#networks.listListeningPorts();
+    const listeners = await this.#networks.findListeners(ports.filter((port) => all.has(port)));
+    return { listeners, listening_ports: all.size <= REPORTED_PORTS_MAX ? { ports: [...all] } : null };
   }
   #sendStandaloneContainers(attached: readonly AttachedContainer[]): void {
     this.#send({ attached: { containers: [...attached] } });

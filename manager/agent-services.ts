@@ -118,7 +118,7 @@ export function serveAgents(
     networkDiagnostics: {
       verifyNetworks: async () => dispatcher.checks.verifyAll(),
       testPaths: async (request) => dispatcher.checks.paths.test(request),
-      findListeners: async (request) => dispatcher.checks.findListeners(request),
+      findListeners: async (request) => dispatcher.checks.listeners.find(request),
     },
     dial,
     tunnels,

@@ -3,16 +3,20 @@ import type { PortListener } from '../../proto/gen/swarm/v1/PortListener.js';
 import { runForOutput, type CommandRunner } from './commands.js';
 import { isLocalResolver } from '../../host/network/dns-rules.js';
 
+const LIST_SOCKETS = ['ss', '-H', '-l', '-n', '-t', '-u'];
+
 /** `ports` have the form "tcp/8080". Throws COMMAND_FAILED. */
 export async function findPortListeners(commands: CommandRunner, ports: readonly string[]): Promise<PortListener[]> {
   const list = async (...flags: string[]): Promise<PortListener[]> =>
-    parsePortListeners(
-      await runForOutput(commands, ['ss', '-H', '-l', '-n', '-t', '-u', ...flags]),
-      ports,
-      process.pid,
-    );
+    parsePortListeners(await runForOutput(commands, [...LIST_SOCKETS, ...flags]), ports, process.pid);
   // For the names of programs, ss reads the open files of every process.
   return ports.length === 0 || (await list()).length === 0 ? [] : list('-p');
+}
+
+/** Returns all ports on which anything listens. Throws COMMAND_FAILED. */
+export async function listListeningPorts(commands: CommandRunner): Promise<Set<string>> {
+  const sockets = parseSockets(await runForOutput(commands, LIST_SOCKETS));
+  return new Set(sockets.flatMap(({ protocol, port }) => (port > 0 ? `${protocol}/${port}` : [])));
 }
 
 interface ListeningSocket {

@@ -36,7 +36,7 @@ import { formatAppliedFacts, findMacMismatches } from './facts.js';
 import { HostSubnetWatcher } from './host-subnets.js';
 import { KernelWriter } from './kernel-writer.js';
 import { HostPortArbiter } from './host-ports.js';
-import { findPortListeners } from './listeners.js';
+import { findPortListeners, listListeningPorts } from './listeners.js';
 import { NETWORK_LABEL } from '../../engine/labels.js';
 import { KernelMonitor } from './kernel-monitor.js';
 import type { NetworksOptions } from './options.js';
@@ -407,6 +407,9 @@ export class NodeNetworkController {
   async findListeners(ports: readonly string[]): Promise<PortListener[]> {
     const { commands, ownsListener } = this.#options;
     return (await findPortListeners(commands, ports)).filter((listener) => !ownsListener(listener));
+  }
+  listListeningPorts(): Promise<ReadonlySet<string>> {
+    return listListeningPorts(this.#options.commands);
   }
   /** Checks everything, and restores what somebody else has changed. Resolves with the remaining problems. */
   check(): Promise<NetworkApplyResult> {

@@ -258,6 +258,7 @@ import type { ListUsageBlocksRequestInput as _swarm_v1_ListUsageBlocksRequestInp
 import type { ListUsageBlocksResponseInput as _swarm_v1_ListUsageBlocksResponseInput, ListUsageBlocksResponse as _swarm_v1_ListUsageBlocksResponse } from './swarm/v1/ListUsageBlocksResponse.js';
 import type { ListVolumesRequestInput as _swarm_v1_ListVolumesRequestInput, ListVolumesRequest as _swarm_v1_ListVolumesRequest } from './swarm/v1/ListVolumesRequest.js';
 import type { ListVolumesResponseInput as _swarm_v1_ListVolumesResponseInput, ListVolumesResponse as _swarm_v1_ListVolumesResponse } from './swarm/v1/ListVolumesResponse.js';
+import type { ListeningPortsInput as _swarm_v1_ListeningPortsInput, ListeningPorts as _swarm_v1_ListeningPorts } from './swarm/v1/ListeningPorts.js';
 import type { LogFilterInput as _swarm_v1_LogFilterInput, LogFilter as _swarm_v1_LogFilter } from './swarm/v1/LogFilter.js';
 import type { LogGapInput as _swarm_v1_LogGapInput, LogGap as _swarm_v1_LogGap } from './swarm/v1/LogGap.js';
 import type { LogLineInput as _swarm_v1_LogLineInput, LogLine as _swarm_v1_LogLine } from './swarm/v1/LogLine.js';
@@ -838,6 +839,7 @@ export interface ProtoGrpcType {
       ListUsageBlocksResponse: MessageTypeDefinition<_swarm_v1_ListUsageBlocksResponseInput, _swarm_v1_ListUsageBlocksResponse>
       ListVolumesRequest: MessageTypeDefinition<_swarm_v1_ListVolumesRequestInput, _swarm_v1_ListVolumesRequest>
       ListVolumesResponse: MessageTypeDefinition<_swarm_v1_ListVolumesResponseInput, _swarm_v1_ListVolumesResponse>
+      ListeningPorts: MessageTypeDefinition<_swarm_v1_ListeningPortsInput, _swarm_v1_ListeningPorts>
       LogFilter: MessageTypeDefinition<_swarm_v1_LogFilterInput, _swarm_v1_LogFilter>
       LogGap: MessageTypeDefinition<_swarm_v1_LogGapInput, _swarm_v1_LogGap>
       LogLine: MessageTypeDefinition<_swarm_v1_LogLineInput, _swarm_v1_LogLine>

@@ -9,28 +9,23 @@ import { generateId } from '../../../lib/id.js';
 import { canonicalizeAddress } from '../../../lib/ip.js';
 import { limits } from '../../../lib/limits.js';
 import type { Random } from '../../../lib/random.js';
-import { SingleFlight } from '../../../lib/single-flight.js';
 import { describeNetworkFact } from '../../../model/network/fact-text.js';
 import { createFact, computeNetworkFacts, getNetworkFactKey } from '../../../model/network/facts.js';
 import { listBrokenPaths } from '../../../model/network/paths.js';
 import { isValidHostAddress } from '../../../model/network/reach.js';
 import { formatForDisplay } from '../../../proto/check.js';
 import type { CheckedNetworks } from '../../../proto/gen/swarm/v1/CheckedNetworks.js';
-import type { FindListenersRequest } from '../../../proto/gen/swarm/v1/FindListenersRequest.js';
-import type { FindListenersResponse } from '../../../proto/gen/swarm/v1/FindListenersResponse.js';
 import type { ManagerMessageInput } from '../../../proto/gen/swarm/v1/ManagerMessage.js';
 import type { NetworkFact } from '../../../proto/gen/swarm/v1/NetworkFact.js';
 import type { NetworkReport } from '../../../proto/gen/swarm/v1/NetworkReport.js';
-import type { NodeListener } from '../../../proto/gen/swarm/v1/NodeListener.js';
 import type { NodeNetworks } from '../../../proto/gen/swarm/v1/NodeNetworks.js';
-import type { PortListener } from '../../../proto/gen/swarm/v1/PortListener.js';
 import type { VerifyNetworksResponse } from '../../../proto/gen/swarm/v1/VerifyNetworksResponse.js';
 import type { Node } from '../../../proto/types.js';
-import { getNodeName } from '../../rules/objects/resolve.js';
 import type { Store, StoreView } from '../../store/types.js';
 import { computeNodeRecords } from '../sessions/networks/node-networks.js';
 import type { NetworkProjection } from '../sessions/networks/projection.js';
 import { getDataPathAddr } from '../sessions/networks/records.js';
+import { ListenerFinder } from './listener-finder.js';
 import { NetworkPathTester } from './path-tests.js';
 
 /**
@@ -38,6 +33,7 @@ import { NetworkPathTester } from './path-tests.js';
  * for peers that do not answer its probes.
  */
 const RESPONSE_TIMEOUT: Millis = 20_000;
+/** A silent node must not hold up a change of a service. */
 const LISTENERS_TIMEOUT: Millis = 2_000;
 /**
  * While services change, the desired state has often changed by the time that a node's answer arrives. The node is then
@@ -77,17 +73,20 @@ type ReportedFacts = ReadonlyMap<string, NetworkFact>;
 export class NetworkChecker {
   /** Tests the network paths between nodes, by having them probe each other. */
   readonly paths: NetworkPathTester;
+  readonly listeners: ListenerFinder;
   readonly #options: NetworkCheckerOptions;
   readonly #pendingChecks = new Map<string, (response: CheckResponse | Error) => void>();
-  /** Each new published port costs a query of all nodes, so concurrent requests share one. */
-  readonly #listenerRounds = new SingleFlight(() => this.#queryAllListeners());
-  readonly #requestedPorts = new Set<string>();
 
   constructor(options: NetworkCheckerOptions) {
     this.#options = options;
     this.paths = new NetworkPathTester({
       ...options,
       probe: async (nodeId, peer_ids) => (await this.#queryNode(nodeId, { peer_ids })).report.paths,
+    });
+    this.listeners = new ListenerFinder({
+      ...options,
+      query: (nodeId, ports) =>
+        this.#queryNode(nodeId, { ports, timeout: LISTENERS_TIMEOUT }).then(({ report }) => report, ignoreCodes('UNREACHABLE')),
     });
   }
 
@@ -108,30 +107,6 @@ export class NetworkChecker {
     };
     await Promise.all(Array.from({ length: NODE_CONCURRENCY }, drainQueue));
     return { nodes: nodes.sort((a, b) => (a.hostname < b.hostname ? -1 : a.hostname > b.hostname ? 1 : 0)) };
-  }
-  /** Returns the programs that listen on the ports of the nodes' hosts, without the containers of tasks. */
-  async findListeners({ ports }: FindListenersRequest): Promise<FindListenersResponse> {
-    const wanted = new Set(ports);
-    for (const port of wanted) this.#requestedPorts.add(port);
-    return { listeners: (await this.#listenerRounds.request()).filter(({ port }) => wanted.has(port)) };
-  }
-
-  async #queryAllListeners(): Promise<NodeListener[]> {
-    const { view } = this.#options;
-    const ports = [...this.#requestedPorts];
-    this.#requestedPorts.clear();
-    const isTaskPort = ({ id }: Node, port: string): boolean =>
-      [...view.tasks.byNode(id)].some(({ status }) =>
-        status.port_status.some(({ protocol, published_port }) => port === `${protocol}/${published_port}`),
-      );
-    const listenersByNode = await Promise.all(
-      [...view.nodes.values()].map(async (node) =>
-        (await this.#queryListeners(node, ports))
-          .filter(({ port }) => !isTaskPort(node, port))
-          .map((listener) => ({ ...listener, hostname: getNodeName(node) })),
-      ),
-    );
-    return listenersByNode.flat();
   }
 
   async #verify(node: Node): Promise<NodeNetworks> {
@@ -172,15 +147,6 @@ export class NetworkChecker {
         getNetworkFactKey(createFact.silent(canonicalizeAddress(getDataPathAddr(to)), path.port, path.encrypted)),
       );
     return new Map([...reported].filter(([key]) => !guesses.includes(key)));
-  }
-
-  /**
-   * Returns the programs on the node's host that listen on the ports. Returns none if the node does not answer soon:
-   * a silent node must not hold up a change of a service.
-   */
-  async #queryListeners({ id }: Node, ports: readonly string[]): Promise<readonly PortListener[]> {
-    const answer = await this.#queryNode(id, { ports, timeout: LISTENERS_TIMEOUT }).catch(ignoreCodes('UNREACHABLE'));
-    return answer?.report.listeners ?? [];
   }
 
   async #queryNode(

@@ -58,6 +58,7 @@ import type { PathStatus } from '../../../proto/gen/swarm/v1/PathStatus.js';
 import type { Platform } from '../../../proto/gen/swarm/v1/Platform.js';
 import type { PluginDescription } from '../../../proto/gen/swarm/v1/PluginDescription.js';
 import type { PortConfig } from '../../../proto/gen/swarm/v1/PortConfig.js';
+import type { ListeningPorts } from '../../../proto/gen/swarm/v1/ListeningPorts.js';
 import type { PortListener } from '../../../proto/gen/swarm/v1/PortListener.js';
 import type { ProxyObstacle } from '../../../proto/gen/swarm/v1/ProxyObstacle.js';
 import type { ProxyStatus } from '../../../proto/gen/swarm/v1/ProxyStatus.js';
@@ -335,6 +336,7 @@ const agentMessageRule = fields<AgentMessage>({
         notes: anything,
         paths: list(networkPathRule, limits.network_paths_probed_max),
         err: anything,
+        listening_ports: optional(fields<ListeningPorts>({ ports: list(shortName, Infinity) })),
         listeners: list(
           fields<PortListener>({
             port: shortName,

@@ -8,6 +8,7 @@ import { getNodeName } from '../../../model/node/name.js';
 import type { NodeListener } from '../../../proto/gen/swarm/v1/NodeListener.js';
 import type { Node, PortConfig, ServiceSpec } from '../../../proto/types.js';
 import { getNodeLevel } from '../../rules/objects/levels.js';
+import { getPortKey } from '../../store/ports.js';
 import type { StoreView } from '../../store/types.js';
 
 const listMeshPorts = ({ endpoint_spec }: ServiceSpec): PortConfig[] =>
@@ -20,10 +21,10 @@ export async function checkHostPorts(
   findListeners: (ports: string[]) => Promise<{ listeners: NodeListener[] }>,
 ): Promise<void> {
   const wanted = specs.flatMap((spec) => listMeshPorts(spec).map((port) => ({ name: spec.name, port })));
-  if (wanted.length === 0) return;
-  const published = [...view.services.values()].flatMap(({ spec }) => listMeshPorts(spec));
   const isPublished = (port: PortConfig): boolean =>
-    published.some((each) => formatListenerPort(each) === formatListenerPort(port) && each.host_ip === port.host_ip);
+    [...view.services.byPort(getPortKey(port))]
+      .flatMap(({ spec }) => listMeshPorts(spec))
+      .some((each) => getPortKey(each) === getPortKey(port) && each.host_ip === port.host_ip);
   const added = wanted.filter(({ port }) => !isPublished(port));
   if (added.length === 0) return;
   const { listeners } = await findListeners(added.map(({ port }) => formatListenerPort(port)));

@@ -272,7 +272,7 @@ test('networks: rewording a sentence changes the output of a check, but not its 
     await clock.advance(0);
     const check = must(told.agent.got.findLast(({ network_check }) => network_check)?.network_check, 'a check');
     const empty = { check_id: check.check_id, sequence: 99, err: '', listeners: [], notes: ['a note'], paths: [] };
-    told.agent.session.receive({ network_report: { ...empty, coded_facts } });
+    told.agent.session.receive({ network_report: { ...empty, coded_facts, listening_ports: null } });
     const { missing, surplus, notes } = must(
       (await result).nodes.find(({ node_id }) => node_id === 'n1'),
       'the node',
@@ -292,12 +292,12 @@ test('networks: requests for listeners that arrive during a query share the next
   const { dispatcher, clock, join } = await cluster();
   const agent = await join('n1');
   const find = async (port: string) =>
-    (await dispatcher.checks.findListeners({ ports: [port] })).listeners.map((listener) => listener.port);
+    (await dispatcher.checks.listeners.find({ ports: [port] })).listeners.map((listener) => listener.port);
   const listChecks = () => agent.got.flatMap(({ network_check }) => network_check ?? []);
   const answer = async () => {
     const { check_id, ports } = listChecks().at(-1)!;
     const listeners = ports.map((port) => ({ port, address: '', program: 'nginx' }));
-    const report = { check_id, sequence: 0, err: '', notes: [], paths: [], coded_facts: [], listeners };
+    const report = { check_id, sequence: 0, err: '', notes: [], paths: [], coded_facts: [], listeners, listening_ports: null };
     agent.session.receive({ network_report: report });
     await clock.advance(0);
   };
