@@ -87,7 +87,14 @@ test('network talk: answers a check with what is in force, or with the reason wh
   assert.deepEqual(said, [
     { network_report: { check_id: 'c1', sequence: 7, coded_facts: [MEMBER, ALTERED], notes: ['a narrow path'] } },
     { network_report: { check_id: 'c2', sequence: 8, err: 'nft is gone' } },
-    { network_report: { check_id: 'c3', sequence: 9, listeners: [{ port: 'tcp/80', address: '', program: 'nginx' }], listening_ports: { ports: ['tcp/22', 'tcp/80'] } } },
+    {
+      network_report: {
+        check_id: 'c3',
+        sequence: 9,
+        listeners: [{ port: 'tcp/80', address: '', program: 'nginx' }],
+        listening_ports: { ports: ['tcp/22', 'tcp/80'] },
+      },
+    },
   ]);
 });
 

@@ -84,7 +84,9 @@ async function create(cluster: Cluster, stopwatch: Stopwatch, signal: AbortSigna
   cluster.tasks = sum(specs.map(({ mode }) => Number(mode?.replicated?.replicas)));
   await createAll(networksFor(services), 'networks', (index) => createNetwork(cluster, networkName(index)));
   await createAll(services, 'services', (index) =>
-    createOnce(cluster, serviceName(index), (control) => unary(control, 'CreateService', { spec: must(specs[index], 'a service') })),
+    createOnce(cluster, serviceName(index), (control) =>
+      unary(control, 'CreateService', { spec: must(specs[index], 'a service') }),
+    ),
   );
   await untilAllRun(cluster, stopwatch, AIMS.create);
 }

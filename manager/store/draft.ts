@@ -2,12 +2,13 @@
  * A draft is a view of the cluster store with uncommitted changes on top. Decisions that build on each other read and
  * write it, and each sees the effects of the earlier ones.
  */
+import { groupWriteRecords } from '../../model/dataset/reports.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { listClaimedHosts } from '../../model/route/hosts.js';
 import type { Node, Secret, Service, Task, Volume } from '../../proto/types.js';
 import { listClaimedPortKeys } from './ports.js';
 import { listIdsInEitherSpec } from './references.js';
-import { TaskTable } from './tables.js';
+import { listMountSources, TaskTable } from './tables.js';
 import type { StoreChange, StoreView } from './types.js';
 import type { ReadonlyTable } from './object-table.js';
 
@@ -62,6 +63,12 @@ class DraftTable<T extends { id: string }, Stored extends ReadonlyTable<T>> impl
   }
 }
 
+class DraftNodeTable extends DraftTable<Node, StoreView['nodes']> {
+  byWriter(service: string): Node[] {
+    return this.reselect(this.stored.byWriter(service), (node) => groupWriteRecords(node).has(service));
+  }
+}
+
 class DraftServiceTable extends DraftTable<Service, StoreView['services']> {
   byName(name: string): Service | undefined {
     const stored = this.stored.byName(name);
@@ -71,7 +78,7 @@ class DraftServiceTable extends DraftTable<Service, StoreView['services']> {
     return this.select(this.stored.byCaselessName(name), ({ spec }) => spec.name.toLowerCase() === name.toLowerCase());
   }
   byStack(stack: string): Service[] {
-    return this.values().filter(({ spec }) => spec.labels[STACK_LABEL] === stack);
+    return this.reselect(this.stored.byStack(stack), ({ spec }) => spec.labels[STACK_LABEL] === stack);
   }
   byPort(key: string): Service[] {
     return this.reselect(this.stored.byPort(key), (service) => listClaimedPortKeys(service).includes(key));
@@ -94,6 +101,9 @@ class DraftServiceTable extends DraftTable<Service, StoreView['services']> {
     return this.reselect(this.stored.byDependency(name), ({ spec }) =>
       spec.depends_on.some(({ service }) => service === name),
     );
+  }
+  byMountSource(source: string): Service[] {
+    return this.reselect(this.stored.byMountSource(source), (service) => listMountSources(service).includes(source));
   }
 }
 
@@ -163,7 +173,7 @@ export interface StoreDraft extends StoreView {
   readonly services: DraftServiceTable;
   readonly tasks: DraftTaskTable;
   readonly volumes: DraftVolumeTable;
-  readonly nodes: DraftTable<Node, StoreView['nodes']>;
+  readonly nodes: DraftNodeTable;
 }
 
 export function createStoreDraft(view: StoreView): StoreDraft {
@@ -173,7 +183,7 @@ export function createStoreDraft(view: StoreView): StoreDraft {
     services: new DraftServiceTable(view.services),
     tasks: new DraftTaskTable(view.tasks),
     volumes: new DraftVolumeTable(view.volumes),
-    nodes: new DraftTable(view.nodes),
+    nodes: new DraftNodeTable(view.nodes),
     cluster: () => cluster,
   };
 }

@@ -8,6 +8,7 @@ import {
   CertificateTable,
   DatasetTable,
   HeldRepositoryTable,
+  NodeTable,
   ServiceRevisionTable,
   ServiceTable,
   StackObjectTable,
@@ -34,7 +35,7 @@ import {
  */
 const KIND_TABLES = {
   cluster: { table: 'clusters', Table: ObjectTable<objects.Cluster> },
-  node: { table: 'nodes', Table: ObjectTable<objects.Node> },
+  node: { table: 'nodes', Table: NodeTable },
   service: { table: 'services', Table: ServiceTable },
   task: { table: 'tasks', Table: TaskTable },
   secret: { table: 'secrets', Table: NamedTable<objects.Secret> },

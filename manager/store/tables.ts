@@ -3,6 +3,7 @@
  * key, and `addMultiIndex` under several. Objects with the key "" are not indexed. The optional second argument says
  * whether an update leaves the keys unchanged, which saves computing them.
  */
+import { groupWriteRecords } from '../../model/dataset/reports.js';
 import { listDirectoryKeys, listServiceKeys, listStackKeys } from '../../model/dataset/use.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { listClaimedHosts } from '../../model/route/hosts.js';
@@ -10,6 +11,7 @@ import { listRecordNames } from '../../model/volume/host-folder.js';
 import type {
   Dataset,
   HeldRepository,
+  Node,
   RemovedObject,
   Service,
   ServiceRevision,
@@ -23,6 +25,21 @@ import { NamedTable, ObjectTable } from './object-table.js';
 import { listClaimedPortKeys } from './ports.js';
 import { listIdsInEitherSpec } from './references.js';
 
+export const listMountSources = ({ spec }: Service): string[] =>
+  spec.task_template.container_spec.mounts.map(({ source }) => source);
+
+export class NodeTable extends ObjectTable<Node> {
+  readonly #byWriter = this.addMultiIndex(
+    (node) => [...groupWriteRecords(node).keys()],
+    (a, b) => a.description === b.description,
+  );
+
+  /** Returns the nodes that report a write record of the service with this name. */
+  byWriter(service: string): Iterable<Node> {
+    return this.#byWriter.get(service);
+  }
+}
+
 export class ServiceTable extends NamedTable<Service> {
   readonly #byCaselessName = this.addIndex(({ spec }) => spec.name.toLowerCase());
   readonly #byStack = this.addIndex(({ spec }) => spec.labels[STACK_LABEL] ?? '');
@@ -32,6 +49,7 @@ export class ServiceTable extends NamedTable<Service> {
   readonly #byRouteHost = this.addMultiIndex(listClaimedHosts);
   readonly #byNetworkOwner = this.addIndex(({ spec }) => spec.task_template.network_owner);
   readonly #byDependency = this.addMultiIndex(({ spec }) => spec.depends_on.map(({ service }) => service));
+  readonly #byMountSource = this.addMultiIndex(listMountSources);
 
   /** Returns the services with this name, ignoring case. */
   byCaselessName(name: string): Iterable<Service> {
@@ -63,6 +81,10 @@ export class ServiceTable extends NamedTable<Service> {
   /** Returns the services whose `depends_on` has this name. */
   byDependency(name: string): Iterable<Service> {
     return this.#byDependency.get(name);
+  }
+  /** Returns the services that mount this source, as it is written in their current specification. */
+  byMountSource(source: string): Iterable<Service> {
+    return this.#byMountSource.get(source);
   }
 }
 

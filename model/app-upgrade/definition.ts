@@ -138,7 +138,7 @@ function listAnonymousMounts(view: KeptVolumeView, spec: ServiceSpec): Directory
  * migrations count too, but not those of other dependencies: a reverse proxy does not touch the database of its app.
  * A job of `x-pre-deploy` needs no name for those of its stack, since their address may be in a secret.
  */
-function listDatabases(spec: ServiceSpec, neighbors: readonly ServiceSpec[]): ServiceSpec[] {
+export function listDatabases(spec: ServiceSpec, neighbors: readonly ServiceSpec[]): ServiceSpec[] {
   const isMigration = ({ name }: ServiceSpec): boolean =>
     spec.depends_on.some(({ service, condition }) => service === name && condition === 'completed');
   const clients = [spec, ...neighbors.filter(isMigration)];

@@ -46,7 +46,7 @@ export class WriterObserver {
       known.wasOpen ||= writer.is_open;
       known.storedOrder = known.order;
     }
-    for (const node of this.#view.nodes.values())
+    for (const node of this.#view.nodes.byWriter(this.#name))
       for (const record of groupWriteRecords(node).get(this.#name) ?? [])
         this.#merge(toReportedWriter(record, node)).isReported = true;
     if (this.#service) this.#addTasks(this.#service);

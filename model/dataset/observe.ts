@@ -90,7 +90,7 @@ export class DatasetObserver {
       .filter((use) => belongsTo(use, name))
       .map((use): ObservedUse => ({ ...use, isNew: false, isReported: false, tasks: [] }));
     const service = view.services.byName(name);
-    for (const node of view.nodes.values())
+    for (const node of view.nodes.byWriter(name))
       for (const record of groupWriteRecords(node).get(name) ?? [])
         addReport(this.#ensureUse(uses, record, node), record);
     if (service) this.#addTasks(uses, service);
@@ -269,7 +269,7 @@ export class DatasetObserver {
 
   /** Whether a node remembers the service itself with another directory at the use's target. */
   #hasOwnData(name: string, use: DataUse): boolean {
-    return [...this.#view.nodes.values()].some((node) =>
+    return [...this.#view.nodes.byWriter(name)].some((node) =>
       groupWriteRecords(node)
         .get(name)
         ?.some((record) => record.target === use.target && !isSameLocation(record, use)),

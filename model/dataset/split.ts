@@ -3,7 +3,7 @@
  * wait for no data, so nothing later would stop them. The datasets say where data is, and whose it has been.
  */
 import type { ServerKind } from '../../lib/programs.js';
-import type { Node, ServiceSpec } from '../../proto/types.js';
+import type { Node, Service, ServiceSpec } from '../../proto/types.js';
 import { toWorkload } from '../directories/sharing.js';
 import { classifyStorage, type MountStorage } from '../directories/storage.js';
 import { containsLocation, isSameLocation, type TrackedMount } from '../directories/write-records.js';
@@ -61,7 +61,7 @@ interface MountChange {
   listPeers: () => ServiceSpec[];
 }
 
-type SplitView = ComparisonView & SharingView;
+type SplitView = ComparisonView & SharingView & { services: { values(): Iterable<Service> } };
 
 export interface ProposedReplicas extends ProposedServices {
   /** The names of the new services that get `docker_semantics`. */

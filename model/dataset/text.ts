@@ -18,7 +18,7 @@ import { hasChanged, isOpen, type DataUse, type DataView } from './use.js';
 
 /** Without `now`, times are absolute, so that the text can be stored. */
 export interface TextContext {
-  view: Pick<DataView, 'nodes' | 'volumes'>;
+  view: { nodes: Omit<DataView['nodes'], 'byWriter'>; volumes: DataView['volumes'] };
   now?: Millis;
 }
 

@@ -30,7 +30,7 @@ export interface DatasetLookup {
 export interface DataView {
   datasets: DatasetLookup;
   services: { byName(name: string): Service | undefined; byStack(stack: string): Iterable<Service> };
-  nodes: { get(id: string): Node | undefined; values(): Iterable<Node> };
+  nodes: { get(id: string): Node | undefined; values(): Iterable<Node>; byWriter(service: string): Iterable<Node> };
   tasks: { byService(serviceId: string): Iterable<Task> };
   volumes: { byName(name: string): Iterable<Volume> };
   stackRevisions: { byStack(stack: string): StackRevision[] };

@@ -11,6 +11,7 @@ import {
   type DirectoryMount,
 } from '../directories/directory.js';
 import { isDatabasePath } from '../directories/servers.js';
+import { findHostFolder } from '../directories/storage.js';
 import { groupWriteRecords, toReportedWriter, type DirectoryWriter } from './reports.js';
 import type { DatasetLookup } from './use.js';
 
@@ -54,8 +55,9 @@ export function listServiceWriters(view: WriterView, name: string): DirectoryWri
 }
 
 /** Includes those of the folders to which the mount's symbolic links lead on the nodes. */
-export function listMountWriters(view: WriterView, mount: DirectoryMount, nodes: readonly Node[]): DirectoryWriter[] {
-  const withLinks = nodes.filter(({ host_paths }) => host_paths.some(({ real_path }) => real_path !== ''));
+export function listMountWriters(view: WriterView, mount: DirectoryMount, nodes: Iterable<Node>): DirectoryWriter[] {
+  if (findHostFolder(mount.expanded) === undefined) return listDirectoryWriters(view, mount.directory);
+  const withLinks = [...nodes].filter(({ host_paths }) => host_paths.some(({ real_path }) => real_path !== ''));
   const directories = [mount.directory, ...withLinks.map((node) => locateMount(mount.expanded, node))];
   const distinct = new Map(directories.map((directory) => [formatDirectory(directory), directory]));
   return [...distinct.values()].flatMap((directory) => listDirectoryWriters(view, directory));
@@ -105,11 +107,13 @@ export function findDatabase(
  * directory may have had another owner, as before a rename.
  */
 export function hasDatabaseFiles(view: WriterView, mount: DirectoryMount): boolean {
-  const nodes = [...view.nodes.values()];
   const isFile = (record: WriteRecord): boolean =>
     record.has_database_file === true && isSameDirectory(resolveDevice(record), mount.directory);
+  const writers = listMountWriters(view, mount, view.nodes.values());
+  if (writers.some(({ database }) => database !== '')) return true;
+  const nodeIds = new Set(writers.map(({ node_id }) => node_id));
   return (
-    listMountWriters(view, mount, nodes).some(({ database }) => database !== '') ||
-    nodes.some(({ description }) => description?.write_records.some(isFile))
+    nodeIds.size > 0 &&
+    [...view.nodes.values()].some(({ id, description }) => nodeIds.has(id) && description?.write_records.some(isFile))
   );
 }

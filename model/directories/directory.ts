@@ -3,7 +3,7 @@ import type { Mount, Node, WriteRecord } from '../../proto/types.js';
 import { isUserPath, isWithin } from '../host-paths/binds.js';
 import { cleanPath } from '../host-paths/entries.js';
 import { resolveNodeIndependentVolumeName, type MountingTask } from '../volume/names.js';
-import { classifyStorage } from './storage.js';
+import { classifyStorage, findHostFolder } from './storage.js';
 
 export interface DataDirectory {
   /** The volume's name, "TYPE:SERVER" for an export of a file server, or "" for a folder of the host. */
@@ -70,7 +70,9 @@ export function locateMount(mount: Mount, node?: Node): DataDirectory {
 
 /** Whether the mount leads to a shared file system on one of the nodes. */
 export const isOnSharedStorage = ({ expanded }: DirectoryMount, nodes: readonly Node[]): boolean =>
-  [undefined, ...nodes].some((node) => classifyStorage(expanded, node).kind === 'shared');
+  [undefined, ...(findHostFolder(expanded) === undefined ? [] : nodes)].some(
+    (node) => classifyStorage(expanded, node).kind === 'shared',
+  );
 
 export const formatDevice = ({ volume, path }: DataDirectory): string => (volume === '' ? path : `${volume}:${path}`);
 

@@ -17,8 +17,8 @@ import { isTaskCachePath } from './shadows.js';
 
 export interface CopyFacts {
   listRecords: (name: string) => Iterable<Volume>;
-  /** The specifications of all services, also those that the same deploy is about to store. */
-  listSpecs: () => Iterable<ServiceSpec>;
+  /** At least the specifications that mount the source, also those that the same deploy is about to store. */
+  listSpecs: (source: string) => Iterable<ServiceSpec>;
   /** Whether a node has found a database's files in the service's mount. */
   hasDatabase: (service: string, mount: WorkloadMount) => boolean;
 }
@@ -40,7 +40,7 @@ export function decideSeparateVolumes(
   const needsOneCopy = (source: string): boolean =>
     asksForOneCopy(spec, source) || mayHoldDatabase(spec, source, facts);
   const isDisposable = (source: string): boolean =>
-    isDisposableVolume(task, source) && !needsOneCopy(source) && !listDataVolumes(facts.listSpecs()).has(source);
+    isDisposableVolume(task, source) && !needsOneCopy(source) && !listDataVolumes(facts.listSpecs(source)).has(source);
   /** Replicas that stay on one node anyway gain nothing by copies, which a move of their data would leave behind. */
   const staysWithData = (): boolean =>
     sources.some(

@@ -95,7 +95,7 @@ export function decideSharing(
 
 export type SharingView = VolumeLookup &
   WriterView & {
-    services: { values(): Iterable<Service> };
+    services: { byMountSource(source: string): Iterable<Service> };
     stackRevisions: { byStack(stack: string): StackRevision[] };
   };
 
@@ -107,11 +107,12 @@ export function withSharing<Desired extends Pick<Service, 'spec'> & Partial<Desi
   proposed: readonly ServiceSpec[] = [],
 ): Desired & SharingService {
   const { spec, docker_semantics = stored?.docker_semantics ?? false } = desired;
-  const listSpecs = (): Iterable<ServiceSpec> => {
+  const listSpecs = (source: string): Iterable<ServiceSpec> => {
     // A revision stores its services one by one.
     const revision = view.stackRevisions.byStack(spec.labels[STACK_LABEL] ?? '').at(-1);
     const coming = revision?.state === 'applying' ? revision.services : [];
-    const specs = [...Array.from(view.services.values(), (service) => service.spec), ...coming, ...proposed, spec];
+    const mounting = Array.from(view.services.byMountSource(source), (service) => service.spec);
+    const specs = [...mounting, ...coming, ...proposed, spec];
     return new Map(specs.map((each) => [each.name, each])).values();
   };
   const facts: SharingFacts = {

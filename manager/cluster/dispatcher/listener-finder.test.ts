@@ -20,7 +20,9 @@ async function createSwarm(programs: Record<string, string[]>) {
     query: async (id, wanted) => {
       asked.push(id);
       const ports = [...(programs[id] ?? [])];
-      const listeners = ports.filter((port) => wanted.includes(port)).map((port) => ({ port, address: '', program: '' }));
+      const listeners = ports
+        .filter((port) => wanted.includes(port))
+        .map((port) => ({ port, address: '', program: '' }));
       return id === 'silent' ? undefined : { listeners, listening_ports: id === 'old' ? null : { ports } };
     },
   });

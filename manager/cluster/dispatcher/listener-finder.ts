@@ -20,7 +20,10 @@ export interface ListenerFinderOptions {
   view: StoreView;
   clock: Clock;
   /** Resolves with undefined if the node does not answer soon. */
-  query: (nodeId: string, ports: readonly string[]) => Promise<Pick<NetworkReport, 'listeners' | 'listening_ports'> | undefined>;
+  query: (
+    nodeId: string,
+    ports: readonly string[],
+  ) => Promise<Pick<NetworkReport, 'listeners' | 'listening_ports'> | undefined>;
 }
 
 export class ListenerFinder {

@@ -86,7 +86,10 @@ export class NetworkChecker {
     this.listeners = new ListenerFinder({
       ...options,
       query: (nodeId, ports) =>
-        this.#queryNode(nodeId, { ports, timeout: LISTENERS_TIMEOUT }).then(({ report }) => report, ignoreCodes('UNREACHABLE')),
+        this.#queryNode(nodeId, { ports, timeout: LISTENERS_TIMEOUT }).then(
+          ({ report }) => report,
+          ignoreCodes('UNREACHABLE'),
+        ),
     });
   }
 

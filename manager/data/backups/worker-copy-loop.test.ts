@@ -34,7 +34,11 @@ test('worker copies: decisions and the end of a task are sent at once, and its p
     return createCopy.mock.callCount();
   };
   const advance = (state: TaskState): StoreChange[] => [
-    { action: 'update', kind: 'task', object: makeTask({ ...must(store.view.tasks.get('t'), 't'), status: { state } }) },
+    {
+      action: 'update',
+      kind: 'task',
+      object: makeTask({ ...must(store.view.tasks.get('t'), 't'), status: { state } }),
+    },
   ];
   const worker = makeNode({ id: 'w', status: { state: 'ready' }, description: { feature_level: FEATURE_LEVEL } });
 

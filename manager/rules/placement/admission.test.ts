@@ -4,14 +4,16 @@ import test from 'node:test';
 import { formatRfc3339 } from '../../../lib/clock.js';
 import { silentLog } from '../../../lib/log.js';
 import { markStale, withTrueCopy } from '../../../model/volume/copies.js';
-import { makeTask } from '../../../proto/objects.js';
+import { makeService, makeTask } from '../../../proto/objects.js';
 import type { Task } from '../../../proto/types.js';
 import { StatusWriter } from '../../cluster/dispatcher/status-writer.js';
 import type { StoreChange } from '../../store/types.js';
 import { DATA, on, report, server } from '../../testing/database-servers.js';
 import { Hosts, mounting } from '../../testing/host-path-cluster.js';
-import type { VolumeCluster } from '../../testing/volume-cluster.js';
+import { specOf, type VolumeCluster } from '../../testing/volume-cluster.js';
+import { listImageServices } from '../tasks/image-history.js';
 import { buildVolumeUpdate } from '../volumes/operation.js';
+import { admitTransaction } from './admission.js';
 
 const REFUSED = (message: RegExp) => ({ code: 'ASSIGNMENT_REFUSED', message });
 
@@ -129,4 +131,34 @@ test("admission: a second server waits for a slot's anonymous volume, also betwe
   assert.deepEqual([c.shown('db'), c.shown('copy')], ['', 'pending: directory_in_use']);
   await c.remove('db');
   assert.equal(c.shown('copy'), `running on ${first.node_id}`);
+});
+
+test('admission: the datasets of a service are computed without a look at all nodes', async (t) => {
+  const { cluster: c } = await Hosts.start();
+  await report(c, 'h2', { service: 'web', volume: 'old' });
+  const listNodes = t.mock.method(c.view.nodes, 'values');
+  const create = (name: string, mounts: string[]): StoreChange[] =>
+    admitTransaction(c.view, [
+      { action: 'create', kind: 'service', object: makeService({ id: name, spec: specOf(name, { mounts }) }) },
+    ]);
+  assert.deepEqual(create('other', []), []);
+  assert.notDeepEqual(create('web', ['old']), []);
+  assert.equal(listNodes.mock.callCount(), 0);
+});
+
+test('admission: the mounts of a database concern only its clients', async () => {
+  const { cluster: c } = await Hosts.start();
+  const waitFor = (service: string, condition: 'started' | 'completed') => ({ depends_on: [{ service, condition }] });
+  const clients = {
+    caller: { task_template: { container_spec: { image: 'app:1', env: ['DB_HOST=db'] } } },
+    migration: waitFor('db', 'started'),
+    migrated: waitFor('migration', 'completed'),
+  };
+  for (const [id, overrides] of Object.entries({ ...clients, other: {} }))
+    await c.change({ action: 'create', kind: 'service', object: makeService({ id, spec: specOf(id, overrides) }) });
+  const object = makeService({ id: 'db', spec: specOf('db', { image: 'postgres:17' }) });
+  assert.deepEqual(listImageServices(c.view, { action: 'create', kind: 'service', object }), [
+    'db',
+    ...Object.keys(clients),
+  ]);
 });

@@ -2,6 +2,7 @@
 import {
   holdsConvertibleData,
   listConvertibleData,
+  listDatabases,
   type ConvertibleData,
 } from '../../../model/app-upgrade/definition.js';
 import { formatDirectory, isHostFolder, type DataDirectory } from '../../../model/directories/directory.js';
@@ -21,9 +22,19 @@ export function listNeighbors(
     stack === undefined
       ? [...view.services.values()].filter((other) => !(STACK_LABEL in other.spec.labels))
       : view.services.byStack(stack);
-  const dependencies = spec.depends_on.flatMap(({ service }) => view.services.byName(service) ?? []);
-  const specs = [...[...peers, ...dependencies].map((service) => service.spec), ...proposed];
+  const specs = [...Array.from(peers, (service) => service.spec), ...listDependencies(view, spec), ...proposed];
   return [...new Map(specs.map((each) => [each.name, each])).values()];
+}
+
+const listDependencies = (view: StoreView, { depends_on }: ServiceSpec): ServiceSpec[] =>
+  depends_on.flatMap(({ service }) => view.services.byName(service)?.spec ?? []);
+
+/** Returns the neighbors that use the database, with this specification or with the stored one. */
+export function listDatabaseClients(view: StoreView, database: ServiceSpec): ServiceSpec[] {
+  const versions = [database, view.services.byName(database.name)?.spec ?? []].flat();
+  return listNeighbors(view, database).filter((client) =>
+    listDatabases(client, [...versions, ...listDependencies(view, client)]).some(({ name }) => name === database.name),
+  );
 }
 
 export const listAppDirectories = (view: StoreView, spec: ServiceSpec): DataDirectory[] =>

@@ -31,7 +31,7 @@ import type { OpenedDirectory } from '../../../proto/gen/swarm/v1/OpenedDirector
 import { isSameMessage, makeDataset } from '../../../proto/objects.js';
 import type { Service, ServiceSpec, Task } from '../../../proto/types.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
-import { listAppDirectories, listNeighbors } from './app-data.js';
+import { listAppDirectories, listDatabaseClients } from './app-data.js';
 import { hasTaskStarted, judgeUpgradeStart } from './upgrade-start.js';
 
 /** A daily automatic update must not let a history grow for ever. */
@@ -151,7 +151,7 @@ export function listImageServices(view: StoreView, { action, kind, object }: Sto
     const old = action === 'update' ? view.services.get(object.id) : undefined;
     // The mounts of a database are the data of its clients too.
     if (changesMounts(old?.spec, object.spec))
-      return (isDatabaseService(object.spec) ? listNeighbors(view, object.spec, [object.spec]) : [object.spec]).map(
+      return [object.spec, ...(isDatabaseService(object.spec) ? listDatabaseClients(view, object.spec) : [])].map(
         ({ name }) => name,
       );
     const isSame =

@@ -297,7 +297,16 @@ test('networks: requests for listeners that arrive during a query share the next
   const answer = async () => {
     const { check_id, ports } = listChecks().at(-1)!;
     const listeners = ports.map((port) => ({ port, address: '', program: 'nginx' }));
-    const report = { check_id, sequence: 0, err: '', notes: [], paths: [], coded_facts: [], listeners, listening_ports: null };
+    const report = {
+      check_id,
+      sequence: 0,
+      err: '',
+      notes: [],
+      paths: [],
+      coded_facts: [],
+      listeners,
+      listening_ports: null,
+    };
     agent.session.receive({ network_report: report });
     await clock.advance(0);
   };
