@@ -104,7 +104,7 @@ export function createLeaderLoops(options: ManagerOptions, dependencies: LeaderL
       ...asLeader,
       registry,
       previewQuestions: dependencies.previewQuestions,
-      peekDigest: (tag, signal) => fetchHubDigest(tag, { log, signal }),
+      peekDigest: (tag, signal) => fetchHubDigest(tag, { clock, log, signal }),
     }),
     new Autoscaler({ ...asLeader, findCpuUsage: (task) => recentUse.findTaskUsage(task)?.cpu }),
     new ImageDistributor({ ...asLeader, engines }),

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import test, { type TestContext } from 'node:test';
+import { SystemClock } from '../../../lib/clock.js';
 import { silentLog } from '../../../lib/log.js';
 import { fetchHubDigest } from './docker-hub.js';
 
@@ -21,7 +22,8 @@ async function setUp(t: TestContext, listener = answer) {
   t.after(() => server.close().closeAllConnections());
   const registry = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const stop = new AbortController();
-  const options = { log: silentLog, signal: stop.signal, hub: { tokens: `${registry}/token`, registry } };
+  const hub = { tokens: `${registry}/token`, registry };
+  const options = { clock: new SystemClock(), log: silentLog, signal: stop.signal, hub };
   return { requests, server, stop, ask: (image: string, login = '') => fetchHubDigest({ image, login }, options) };
 }
 

@@ -28,11 +28,11 @@ export class ImageComponents {
   readonly #keeper: ImageKeeper;
 
   constructor({ disk, registry, ...options }: Options) {
-    const { log } = options;
+    const { clock, log } = options;
     this.registry = new RegistryLookup({
       ...options,
       engine: registry,
-      peekDigest: (tag, signal) => fetchHubDigest(tag, { log, signal }),
+      peekDigest: (tag, signal) => fetchHubDigest(tag, { clock, log, signal }),
     });
     this.#layers = new LayerStore({ ...options, folder: disk.layersFolder });
     this.#catalog = new ImageCatalog({ ...options, folder: disk.catalogFolder });
