@@ -39,6 +39,8 @@ const FOR_NODE = {
   bundle: true,
   platform: 'node',
   target: 'node26',
+  // grpc-js requires it only for channelz and ORCA, which we do not serve. Even source that never runs stays in memory.
+  external: ['@grpc/proto-loader'],
   legalComments: 'none', // licences.txt has the full texts
   logLevel: 'warning',
 } as const satisfies BuildOptions;
