@@ -40,6 +40,7 @@ import { procCpuMeter } from '../agent/usage/cpu-meter.js';
 import { Daemon } from './daemon.js';
 import { toShortcomings } from './host-faults.js';
 import { addPriorityPrefix, isJournalStream } from './journal.js';
+import { startMallocTrimmer } from './malloc-trim.js';
 import { LOG_FILE_NAME, createRotatingLog } from './own-log.js';
 import { updateOwnUnit } from './own-unit.js';
 import { resolvesWithin } from '../lib/timeout.js';
@@ -105,6 +106,10 @@ async function run(flags: Flags): Promise<void> {
   };
   process.on('uncaughtException', exitOnFatalError);
   process.on('unhandledRejection', exitOnFatalError);
+  // Node.js would print its warnings as plain text. Users can do nothing about our use of an experimental module.
+  process.removeAllListeners('warning').on('warning', (warning) => {
+    log[warning.name === 'ExperimentalWarning' ? 'debug' : 'warn']({ err: warning }, 'Node.js warns');
+  });
 
   setDefaultHighWaterMark(false, limits.stream_buffer_bytes);
   try {
@@ -119,6 +124,7 @@ async function run(flags: Flags): Promise<void> {
   process.umask(0o077); // files are private to root from here on, even in another user's folder
   const clock = new SystemClock();
   setBulkThrottle(new BulkThrottle(clock, procCpuMeter));
+  startMallocTrimmer({ clock, log });
   const engineUnit = findEngineUnit(engine, clock, log);
   /** The option `page` configures the web UI, and `meter` measures the resource usage of the host and its tasks. */
   const daemon = await Daemon.start({
