@@ -17,7 +17,7 @@ import { listMaintenanceChanges } from '../../../../model/route/maintenance.js';
 import { runsProxy } from '../../../../model/route/settings.js';
 import type { NodeNetwork } from '../../../../proto/gen/swarm/v1/NodeNetwork.js';
 import { isSameMessage } from '../../../../proto/objects.js';
-import type { Network, Node, NodeDescription, NodeStatus, Service, Task } from '../../../../proto/types.js';
+import type { Network, Node, NodeDescription, NodeStatus, Service, StackBackup, StackOperation, Task } from '../../../../proto/types.js';
 import { needsWireguard } from '../../../rules/networks/reserved-ports.js';
 import { mayChangeCanaryTraffic } from '../../../rules/tasks/canary-traffic.js';
 import type { Commit, EventOf, StoreEvent, StoreView } from '../../../store/types.js';
@@ -39,6 +39,7 @@ import {
   type ProjectedRecord,
 } from './records.js';
 import { listAbandonedInSlot } from './replaced.js';
+import { findPlannedRestore, listRestoreNetworkIds } from './restores.js';
 import {
   assessGap,
   buildCertificateRecords,
@@ -89,6 +90,8 @@ export class NetworkProjection {
    * tasks of their services, so their records are derived again at each commit.
    */
   readonly #downButReachable = new Set<string>();
+  /** The running restores, by stack. */
+  readonly #restores = new Map<string, StackOperation>();
   #ingressId: string | undefined;
   #needsWireguard = false;
   #encryption: EncryptionMode;
@@ -107,6 +110,7 @@ export class NetworkProjection {
     this.#refreshMeshSettings();
     for (const node of view.nodes.values()) this.#putNode(node);
     for (const service of view.services.values()) this.#putService(service);
+    for (const record of view.stackBackups.values()) this.#putRestore(record);
     this.#putTasks(view.tasks.values());
     this.#putProxy();
     this.#putHosts([...view.services.values()].flatMap(listClaimedHosts));
@@ -135,14 +139,17 @@ export class NetworkProjection {
     return networkIds.some((id) => counts?.has(id) || (id === this.#ingressId && this.#isMeshInUse));
   }
   /**
-   * Returns the networks that the node must have, by id: those whose records it gets, and those of its terminal tasks
-   * that are still stored. So the next task need not wait for its network, and the engine creates networks less often.
-   * That matters because an engine that stops while it creates a network may refuse that network from then on.
+   * Returns the networks that the node must have, by id: those whose records it gets, those of its terminal tasks that
+   * are still stored, and those that a restore will need. So the next task need not wait for its network, and the
+   * engine creates networks less often. That matters because an engine that stops while it creates a network may refuse
+   * that network from then on.
    */
   computeNodeNetworks(nodeId: string): Map<string, NodeNetwork> {
     const ids = this.computeNodeGroups(nodeId);
     for (const { networks } of this.#view.tasks.byNode(nodeId))
       for (const { network_id } of networks) ids.add(network_id);
+    for (const restore of this.#restores.values())
+      for (const id of listRestoreNetworkIds(this.#view, restore, { nodeId, ingressId: this.#ingressId })) ids.add(id);
     const networks = new Map<string, NodeNetwork>();
     for (const id of ids) {
       const network = this.findNetworkRecord(id, nodeId);
@@ -207,6 +214,7 @@ export class NetworkProjection {
     node: (event) => this.#handleNodeEvent(event),
     network: ({ action, object }) => this.#handleNetworkEvent(object, action),
     cluster: (event) => this.#handleClusterEvent(event),
+    stack_backup: ({ action, object }) => this.#putRestore(action === 'remove' ? { ...object, operation: null } : object),
     issuer: () => this.#putProxy(),
     certificate: ({ object }) => this.#putHosts([object.host]),
     secret: ({ object }) => {
@@ -225,10 +233,12 @@ export class NetworkProjection {
       for (const node of this.#view.nodes.values()) this.#putNode(node);
     }
     this.#putProxy();
-    if (event.action === 'update' && event.old.tests_paths !== event.object.tests_paths)
-      for (const { id } of this.#view.nodes.values()) this.#changes.nodes.add(id);
+    if (event.action === 'update' && event.old.tests_paths !== event.object.tests_paths) this.#markNodesChanged();
     for (const host of listMaintenanceChanges(old, cluster))
       for (const service of this.#view.services.byRouteHost(host)) this.#putService(service);
+  }
+  #markNodesChanged(): void {
+    for (const { id } of this.#view.nodes.values()) this.#changes.nodes.add(id);
   }
   #markNetworksChanged(): void {
     for (const { id } of this.#view.networks.values()) this.#changes.networks.add(id);
@@ -305,6 +315,7 @@ export class NetworkProjection {
     const neededWireguard = this.#needsWireguard;
     this.#refreshMeshSettings();
     this.#changes.networks.add(id);
+    if (this.#restores.size > 0) this.#markNodesChanged();
     for (const node of view.nodes.values()) {
       if (spec.ingress || this.#membershipCounts.get(node.id)?.has(id)) this.#changes.nodes.add(node.id);
       const isAttached = node.attachments.some(({ network_id }) => network_id === id);
@@ -339,6 +350,11 @@ export class NetworkProjection {
       ...buildServiceRecords(service, this.#view),
       ...buildRouteRecords(service, this.#view, this.#dependencyWaits.listAwaitedServices(service.id)),
     ]);
+  }
+  #putRestore(record: StackBackup): void {
+    const restore = findPlannedRestore(record);
+    if (restore) this.#restores.set(record.id, restore);
+    if (restore || this.#restores.delete(record.id)) this.#markNodesChanged();
   }
   #putProxy(): void {
     this.#replaceRecords('cluster', '', [buildProxyRecord(this.#view)]);
@@ -389,7 +405,7 @@ export class NetworkProjection {
     if (record.kind !== 'ports' && record.kind !== 'routes') return;
     const had = this.#meshEntryCounts[record.kind] > 0;
     const has = (this.#meshEntryCounts[record.kind] += delta) > 0;
-    if (had !== has) for (const { id } of this.#view.nodes.values()) this.#changes.nodes.add(id);
+    if (had !== has) this.#markNodesChanged();
   }
   #setAttachedNetworks(nodeId: string, networks: readonly string[]): void {
     for (const id of networks) this.#countMembership(nodeId, id, 1);
