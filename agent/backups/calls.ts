@@ -27,10 +27,11 @@ import { IntactRepositories } from './held/intact-repositories.js';
 import { HolderClient } from './held/link.js';
 import { measureLogs } from './log-size.js';
 import { ContainerPools } from './pool.js';
+import { readSetArchive } from './read-set.js';
 import { saveRedis } from './redis-save.js';
 import { Restic } from './restic.js';
 import { restoreBackup } from './restore.js';
-import { toStoredBackups, SNAPSHOT_PATHS } from './snapshots.js';
+import { toStoredBackups } from './snapshots.js';
 import { storeBackup } from './store.js';
 import { checkTarget, findTargetDisk, listRepositories } from './target.js';
 import { checkRepository, checkRepositoryBriefly, confirmBackup, pruneRepository } from './maintenance.js';
@@ -98,10 +99,7 @@ export function createBackupHandlers(deps: BackupDeps): NodeCallHandlers<keyof B
     ),
     'backup-read': withPooledFlag((request, { signal, download }) =>
       withRepository(request, signal, async (restic) => {
-        for await (const chunk of restic.stream(['dump', '--no-lock', '--', request.snapshot, SNAPSHOT_PATHS.set])(
-          signal,
-        ))
-          await download(chunk);
+        for await (const chunk of readSetArchive(restic, request.snapshot, signal)) await download(chunk);
         return {};
       }),
     ),

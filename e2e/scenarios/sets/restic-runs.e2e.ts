@@ -41,7 +41,7 @@ const CONFIRM = 'rewrite, forget --dry-run, forget';
 const TWO_PASSES = `backup, snapshots, backup, ${CONFIRM}`;
 const CREATE = 'snapshots, snapshots, init, backup';
 const HELD = 'backup, rewrite, forget --dry-run';
-const SET_RESTORE = ['snapshots, snapshots, dump, dump, snapshots', 'restore'];
+const SET_RESTORE = ['snapshots, snapshots, dump, snapshots', 'restore'];
 
 /** A command, and what restic runs for it in each container. */
 const EXPECTED: [string, string[]][] = [
