@@ -8,10 +8,10 @@ import type { VolumeInput } from '../../../proto/gen/swarm/v1/Volume.js';
 import type { CallNode, NodeCallOptions } from '../../access/tunnels/node-calls.js';
 import { planVolumeRecheck } from '../../cluster/recovery/volumes.js';
 import { VolumeStore } from '../../testing/volumes.js';
-import { createSurveyFunction } from './ask-node.js';
+import { createSurveyFunction, type VolumeSurveyQuery } from './ask-node.js';
 import { VolumeSurveyor } from './surveyor.js';
 
-type Disks = Record<string, Partial<VolumeFinding> | 'silent'>;
+type Disks = Record<string, (Partial<VolumeFinding> & { onScan?: () => void }) | 'silent'>;
 
 /** `disks`: what each node has under the name "data". */
 async function surveying(
@@ -20,12 +20,15 @@ async function surveying(
   service: Parameters<VolumeStore['putService']>[1] = {},
 ): Promise<VolumeStore> {
   const world = await VolumeStore.open();
-  const callNode = (nodeId: string, _: string, __: object, { signal }: NodeCallOptions) => {
+  const callNode = (nodeId: string, _: string, { unread = [] }: VolumeSurveyQuery, { signal }: NodeCallOptions) => {
     const disk = disks[nodeId];
     if (disk === 'silent')
       return new Promise((_, reject) => signal.addEventListener('abort', () => reject(signal.reason as Error)));
+    const isScanned = !unread.includes('data');
+    if (isScanned) disk?.onScan?.();
+    const finding = { shared: false, empty: false, modified: 1, ...disk, ...(!isScanned && { modified: 0 }) };
     return Promise.resolve({
-      found: disk ? [['data', { shared: false, empty: false, modified: 1, ...disk }]] : [],
+      found: disk ? [['data', finding]] : [],
       now: world.clock.now(),
     });
   };
@@ -44,6 +47,18 @@ test('survey: the copy that has changed last becomes true, others with data are 
   const world = await surveying({ h1: { modified: 5 }, h2: { modified: 9 }, h3: { empty: true, modified: 20 } }, {});
   assert.deepEqual(world.records(), ['data on h2 for db; split on h1']);
   assert.deepEqual([world.volume().survey, world.volume().has_data], ['done', true]);
+});
+
+test('survey: tasks wait for a scan of the true copy only if another copy may take its place', async () => {
+  const listScanned = async (volume: VolumeInput, finding: Partial<VolumeFinding> = {}): Promise<string[]> => {
+    const scanned = new Set<string>();
+    await surveying({ h1: { ...finding, onScan: () => scanned.add('h1') }, h2: { onScan: () => scanned.add('h2') } }, volume);
+    return [...scanned].sort();
+  };
+  assert.deepEqual(await listScanned(ON_H1), ['h2']);
+  assert.deepEqual(await listScanned({ ...ON_H1, survey: 'after_recovery' }), ['h1', 'h2']);
+  const notice = { node: 'h2', mark: 'new', since: formatRfc3339(1), settled_at: '' };
+  assert.deepEqual(await listScanned(ON_H1, { notice }), ['h1', 'h2']);
 });
 
 test('survey: a copy that the constraints forbid is not the data of the service', async () => {

@@ -107,17 +107,13 @@ export class VolumeSurveyor extends KeyedLoop<VolumeSurveyorOptions> {
     volumes: readonly Volume[],
     signal: AbortSignal,
   ): Promise<(volume: Volume) => VolumeSurveyAnswer[]> {
-    const { store, log, surveyNode } = this.options;
+    const { store, log } = this.options;
     const nodes = new Map(volumes.map((volume) => [volume, listNodesToSurvey(store.view, volume)]));
     const questions = [...nodes].flatMap(([volume, ids]) => ids.map((nodeId) => ({ nodeId, volume })));
     const answers = new Map<string, VolumeSurveyAnswer>();
     await Promise.all(
       [...Map.groupBy(questions, ({ nodeId }) => nodeId)].map(([nodeId, nodeQuestions]) =>
-        surveyNode(
-          nodeId,
-          { names: [...new Set(nodeQuestions.flatMap(({ volume }) => listNamesOnNode(volume, nodeId)))] },
-          signal,
-        ).then(
+        this.#queryNode(nodeId, nodeQuestions.map(({ volume }) => volume), signal).then(
           (answer) => answers.set(nodeId, answer),
           (error: unknown) =>
             log.info(
@@ -129,6 +125,22 @@ export class VolumeSurveyor extends KeyedLoop<VolumeSurveyorOptions> {
     );
     signal.throwIfAborted();
     return (volume) => (nodes.get(volume) ?? []).flatMap((nodeId) => answers.get(nodeId) ?? []);
+  }
+
+  /**
+   * The scan of a large volume takes seconds, for which its tasks wait. The last write to a true copy matters only if
+   * another copy may take its place: after a recovery, or if it has a notice.
+   */
+  async #queryNode(nodeId: string, volumes: readonly Volume[], signal: AbortSignal): Promise<VolumeSurveyAnswer> {
+    const { surveyNode } = this.options;
+    const names = [...new Set(volumes.flatMap((volume) => listNamesOnNode(volume, nodeId)))];
+    const scanned = volumes.flatMap((volume) => {
+      const isUndisputed = volume.node_id === nodeId && volume.survey !== 'after_recovery';
+      return listNamesOnNode(volume, nodeId).filter((name) => !isUndisputed || name !== volume.name);
+    });
+    const unread = names.filter((name) => !scanned.includes(name));
+    const answer = await surveyNode(nodeId, { names, unread }, signal);
+    return unread.some((name) => answer.found.get(name)?.notice) ? surveyNode(nodeId, { names }, signal) : answer;
   }
 }
 
