@@ -22,6 +22,8 @@ import { StallWatchdog } from './watchdog.js';
 export interface ResticRunOptions {
   input?: ByteSource;
   onProgress?: (progress: CallProgress) => void;
+  /** A restore prints its summary when it has written the files, and then verifies them. */
+  onSummary?: () => void;
   /** Whether this failure is returned in the result instead of being thrown. */
   isAcceptable?: (failure: Error, errors: ResticErrorCollector) => boolean;
 }
@@ -70,8 +72,11 @@ export class Restic {
       const json = parseResticLine(line);
       const progress = readProgress(json);
       if (progress) options.onProgress?.(progress);
-      else if (json?.message_type === 'summary') summary = json;
-      else lines.push(line);
+      else if (json?.message_type !== 'summary') lines.push(line);
+      else {
+        summary = json;
+        options.onSummary?.();
+      }
     }
     return { lines, summary, detail: command.errors.detail, failure: command.acceptedFailure };
   }

@@ -25,10 +25,13 @@ import { restoreSeed } from './seed-file.js';
 import { toStoredBackups, type ResticSnapshot } from './snapshots.js';
 
 const restoreFiles: BackupRestorer = async (job) => {
-  const { restic, backup, context } = job;
+  const { restic, backup, context, flush } = job;
   // Skip SELinux labels, since they belong to the host on which the backup was made.
   const options = ['--verify', '--sparse', '--exclude-xattr', 'security.selinux', '--target', RESTORE_ROOT];
-  await restic.run(['restore', '--json', '--no-lock', ...options, backup.snapshot], { onProgress: context.progress });
+  const args = ['restore', '--json', '--no-lock', ...options, backup.snapshot];
+  // The disk stores the files while restic verifies them.
+  const { promise: written, resolve: onSummary } = Promise.withResolvers<void>();
+  await Promise.all([restic.run(args, { onProgress: context.progress, onSummary }).then(() => onSummary()), written.then(flush)]);
   await restoreSeed(job);
   return {};
 };
@@ -53,10 +56,14 @@ export function restoreBackup(
     deps.pools.use({ ...repository, pool, signal, mounts }, (container) =>
       use(new Restic(container, formatRepositoryFolder(repository))),
     );
-  const restoreIntoStaging = (signal: AbortSignal): Promise<NodeCallResult<'backup-restore'>> =>
+  // A restore test only proves that the backup is usable. Its data is discarded, so it need not be flushed to disk.
+  const flush = async (folder: string): Promise<void> => {
+    if (!request.test) await syncToDisk(deps.clock, existsSync(folder) ? folder : undefined);
+  };
+  const restoreIntoStaging = (folder: string, signal: AbortSignal): Promise<NodeCallResult<'backup-restore'>> =>
     withRestic(signal, async (restic) => {
       const { backup, restore } = await findBackupAndRestorer(restic, request.backup);
-      const restored = await restore({ deps, restic, backup, request, context: { ...context, signal } });
+      const restored = await restore({ deps, restic, backup, request, context: { ...context, signal }, flush: () => flush(folder) });
       return { ...restored, bytes: backup.bytes };
     });
   const restoreWithinReserve = async (folder: string): Promise<NodeCallResult<'backup-restore'>> => {
@@ -68,13 +75,11 @@ export function restoreBackup(
     const createTestError = (shortage: DiskShortage): Error =>
       swarmError('RESTORE_TEST_NO_SPACE', describeShortage(bytes, shortage));
     const createError = request.test && createTestError;
-    return deps.staging.withDiskReserve({ name: volume, folder, bytes, signal, createError }, restoreIntoStaging);
+    return deps.staging.withDiskReserve({ name: volume, folder, bytes, signal, createError }, (signal) => restoreIntoStaging(folder, signal));
   };
   return deps.staging.fill({ volume, staging }, async ({ Mountpoint: folder }) => {
-    const isAccessible = existsSync(folder);
-    const result = await (isAccessible ? restoreWithinReserve(folder) : restoreIntoStaging(context.signal));
-    // A restore test only proves that the backup is usable. Its data is discarded, so it need not be flushed to disk.
-    if (!request.test) await syncToDisk(deps.clock, isAccessible ? folder : undefined);
+    const result = await (existsSync(folder) ? restoreWithinReserve(folder) : restoreIntoStaging(folder, context.signal));
+    await flush(folder);
     return { ...result, hasEmptiedTables: await hasEmptiedUnloggedTables(folder, request.backup) };
   });
 }

@@ -25,6 +25,8 @@ export interface RestoreJob {
   /** The manager's request. Its `staging` is the name of the staging volume. */
   request: NodeCallRequest<'backup-restore'>;
   context: NodeCallContext;
+  /** Writes the staging volume to the disk. That also follows the restorer, which calls it only to begin earlier. */
+  flush: () => Promise<void>;
 }
 
 /** Turns one kind of backup into the files of the staging volume. */
