@@ -56,15 +56,19 @@ export const recoverDatabase: BackupRestorer = (job) =>
   withLoader(job, { isIdle: true }, async (loader) => {
     const base = must(job.backup.base, 'its base backup');
     const { folder, path } = await locateDataFolder(job, loader, base);
-    const { user, hole: missingSegment } = await withStagingSandbox(job, (sandbox) => unpack(job, sandbox, path));
-    const database = { containerId: loader.containerId, folder, user };
-    const warning = formatLibcWarning(
-      base.libc,
-      (await runScript(job, database, { script: PRINT_LIBC_COMMAND })).trim(),
-    );
-    const replayed = { ...(await replayWal(job, database, missingSegment)), ...(warning && { warning }) };
-    const { test } = job.request;
-    return test ? { replayed, checked: await checkDatabase(job, database, test.query) } : { replayed };
+    return withStagingSandbox(job, async (sandbox) => {
+      const { user, hole: missingSegment } = await unpack(job, sandbox, path);
+      // The removal of a container flushes the engine's disk, which takes seconds here. The replay need not wait for it.
+      void sandbox.remove();
+      const database = { containerId: loader.containerId, folder, user };
+      const warning = formatLibcWarning(
+        base.libc,
+        (await runScript(job, database, { script: PRINT_LIBC_COMMAND })).trim(),
+      );
+      const replayed = { ...(await replayWal(job, database, missingSegment)), ...(warning && { warning }) };
+      const { test } = job.request;
+      return test ? { replayed, checked: await checkDatabase(job, database, test.query) } : { replayed };
+    });
   });
 
 /**
