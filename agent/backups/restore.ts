@@ -31,7 +31,10 @@ const restoreFiles: BackupRestorer = async (job) => {
   const args = ['restore', '--json', '--no-lock', ...options, backup.snapshot];
   // The disk stores the files while restic verifies them.
   const { promise: written, resolve: onSummary } = Promise.withResolvers<void>();
-  await Promise.all([restic.run(args, { onProgress: context.progress, onSummary }).then(() => onSummary()), written.then(flush)]);
+  await Promise.all([
+    restic.run(args, { onProgress: context.progress, onSummary }).then(() => onSummary()),
+    written.then(flush),
+  ]);
   await restoreSeed(job);
   return {};
 };
@@ -63,7 +66,14 @@ export function restoreBackup(
   const restoreIntoStaging = (folder: string, signal: AbortSignal): Promise<NodeCallResult<'backup-restore'>> =>
     withRestic(signal, async (restic) => {
       const { backup, restore } = await findBackupAndRestorer(restic, request.backup);
-      const restored = await restore({ deps, restic, backup, request, context: { ...context, signal }, flush: () => flush(folder) });
+      const restored = await restore({
+        deps,
+        restic,
+        backup,
+        request,
+        context: { ...context, signal },
+        flush: () => flush(folder),
+      });
       return { ...restored, bytes: backup.bytes };
     });
   const restoreWithinReserve = async (folder: string): Promise<NodeCallResult<'backup-restore'>> => {
@@ -75,10 +85,14 @@ export function restoreBackup(
     const createTestError = (shortage: DiskShortage): Error =>
       swarmError('RESTORE_TEST_NO_SPACE', describeShortage(bytes, shortage));
     const createError = request.test && createTestError;
-    return deps.staging.withDiskReserve({ name: volume, folder, bytes, signal, createError }, (signal) => restoreIntoStaging(folder, signal));
+    return deps.staging.withDiskReserve({ name: volume, folder, bytes, signal, createError }, (signal) =>
+      restoreIntoStaging(folder, signal),
+    );
   };
   return deps.staging.fill({ volume, staging }, async ({ Mountpoint: folder }) => {
-    const result = await (existsSync(folder) ? restoreWithinReserve(folder) : restoreIntoStaging(folder, context.signal));
+    const result = await (existsSync(folder)
+      ? restoreWithinReserve(folder)
+      : restoreIntoStaging(folder, context.signal));
     await flush(folder);
     return { ...result, hasEmptiedTables: await hasEmptiedUnloggedTables(folder, request.backup) };
   });

@@ -52,7 +52,10 @@ test('survey: the copy that has changed last becomes true, others with data are 
 test('survey: tasks wait for a scan of the true copy only if another copy may take its place', async () => {
   const listScanned = async (volume: VolumeInput, finding: Partial<VolumeFinding> = {}): Promise<string[]> => {
     const scanned = new Set<string>();
-    await surveying({ h1: { ...finding, onScan: () => scanned.add('h1') }, h2: { onScan: () => scanned.add('h2') } }, volume);
+    await surveying(
+      { h1: { ...finding, onScan: () => scanned.add('h1') }, h2: { onScan: () => scanned.add('h2') } },
+      volume,
+    );
     return [...scanned].sort();
   };
   assert.deepEqual(await listScanned(ON_H1), ['h2']);

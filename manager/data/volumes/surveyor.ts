@@ -113,7 +113,11 @@ export class VolumeSurveyor extends KeyedLoop<VolumeSurveyorOptions> {
     const answers = new Map<string, VolumeSurveyAnswer>();
     await Promise.all(
       [...Map.groupBy(questions, ({ nodeId }) => nodeId)].map(([nodeId, nodeQuestions]) =>
-        this.#queryNode(nodeId, nodeQuestions.map(({ volume }) => volume), signal).then(
+        this.#queryNode(
+          nodeId,
+          nodeQuestions.map(({ volume }) => volume),
+          signal,
+        ).then(
           (answer) => answers.set(nodeId, answer),
           (error: unknown) =>
             log.info(

@@ -17,7 +17,16 @@ import { listMaintenanceChanges } from '../../../../model/route/maintenance.js';
 import { runsProxy } from '../../../../model/route/settings.js';
 import type { NodeNetwork } from '../../../../proto/gen/swarm/v1/NodeNetwork.js';
 import { isSameMessage } from '../../../../proto/objects.js';
-import type { Network, Node, NodeDescription, NodeStatus, Service, StackBackup, StackOperation, Task } from '../../../../proto/types.js';
+import type {
+  Network,
+  Node,
+  NodeDescription,
+  NodeStatus,
+  Service,
+  StackBackup,
+  StackOperation,
+  Task,
+} from '../../../../proto/types.js';
 import { needsWireguard } from '../../../rules/networks/reserved-ports.js';
 import { mayChangeCanaryTraffic } from '../../../rules/tasks/canary-traffic.js';
 import type { Commit, EventOf, StoreEvent, StoreView } from '../../../store/types.js';
@@ -214,7 +223,8 @@ export class NetworkProjection {
     node: (event) => this.#handleNodeEvent(event),
     network: ({ action, object }) => this.#handleNetworkEvent(object, action),
     cluster: (event) => this.#handleClusterEvent(event),
-    stack_backup: ({ action, object }) => this.#putRestore(action === 'remove' ? { ...object, operation: null } : object),
+    stack_backup: ({ action, object }) =>
+      this.#putRestore(action === 'remove' ? { ...object, operation: null } : object),
     issuer: () => this.#putProxy(),
     certificate: ({ object }) => this.#putHosts([object.host]),
     secret: ({ object }) => {

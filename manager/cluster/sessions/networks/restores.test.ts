@@ -27,7 +27,11 @@ test('restores: nodes have the networks of services that do not exist yet, until
     { action: 'create', kind: 'stack_backup', object: makeStackBackup({ id: 'shop' }) },
   ]);
   const projection = new NetworkProjection(store.view);
-  const agents = ['n1', 'n2'].map((id) => ({ id, sent: new NodeNetworkCursor(projection, id, ''), has: emptyRecords() }));
+  const agents = ['n1', 'n2'].map((id) => ({
+    id,
+    sent: new NodeNetworkCursor(projection, id, ''),
+    has: emptyRecords(),
+  }));
   store.watch((commit) => {
     const { nodes } = projection.applyCommit(commit);
     for (const { id, sent } of agents) if (nodes.has(id)) sent.markStale();
@@ -40,9 +44,11 @@ test('restores: nodes have the networks of services that do not exist yet, until
     });
   const setOperation = (operation: StackOperation | null) =>
     store.update(({ stackBackups }) =>
-      [...stackBackups.values()].map(
-        (record): StoreChange => ({ action: 'update', kind: 'stack_backup', object: { ...record, operation } }),
-      ),
+      [...stackBackups.values()].map((record): StoreChange => ({
+        action: 'update',
+        kind: 'stack_backup',
+        object: { ...record, operation },
+      })),
     );
 
   assert.deepEqual(listNetworks(), ['', '']);

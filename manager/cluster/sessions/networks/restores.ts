@@ -20,7 +20,9 @@ export function listRestoreNetworkIds(
   { services, volumes }: StackOperation,
   { nodeId, ingressId }: { nodeId: string; ingressId: string | undefined },
 ): string[] {
-  const getsData = volumes.flatMap(({ id }) => view.volumes.get(id) ?? []).some((one) => getFutureNodeId(one) === nodeId);
+  const getsData = volumes
+    .flatMap(({ id }) => view.volumes.get(id) ?? [])
+    .some((one) => getFutureNodeId(one) === nodeId);
   return services.flatMap(({ spec }) => [
     ...(ingressId !== undefined && usesMesh(spec) ? [ingressId] : []),
     ...(getsData ? listClusterNetworks(spec.task_template).map(({ target }) => target) : []),
