@@ -124,6 +124,8 @@ export abstract class ToolContainer {
       AttachStdin: true,
       StopSignal: 'SIGTERM',
       Healthcheck: { Test: ['NONE'] },
+      // The container still has only a loopback device, but the engine skips a setup that doubles the cost of its start.
+      NetworkDisabled: HostConfig?.NetworkMode === 'none',
       ...settings,
       HostConfig: {
         AutoRemove: true,
