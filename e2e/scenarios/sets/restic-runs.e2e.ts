@@ -67,8 +67,6 @@ test('backups and restores start restic no more often than they must, and leave 
   const cluster = await clusterWith(t, [postgresImage()], () => Cluster.up(t, 1));
   if (!cluster) return;
   const { lab } = cluster;
-  const vault = new Vault(t);
-  await vault.addAsOnlyTarget(cluster);
   const deploy = (name: string, stack: object) =>
     cluster.swarm(
       'stack',
@@ -79,21 +77,8 @@ test('backups and restores start restic no more often than they must, and leave 
       folder(t)('stack.json', JSON.stringify(stack)),
       name,
     );
-  await deploy('shop', STACK);
   const listContainers = () => lab.must('h1', ['docker', 'ps', '--quiet', '--filter', 'name=swarm-restic']);
   const runs = new ResticRuns(lab, 'h1');
-  await runs.take();
-  for (const [command, expected] of EXPECTED)
-    await t.test(command, async (t) => {
-      await cluster.swarm(...command.split(' '));
-      const containers = await runs.take();
-      t.diagnostic(`${containers.flat().length} runs in ${containers.length} containers`);
-      assert.deepEqual(
-        containers.map((commands) => commands.join(', ')),
-        expected,
-      );
-      await until('its containers are gone', async () => (await listContainers()) === '');
-    });
 
   await t.test('a default set needs one container for each volume, and none if nothing has changed', async () => {
     await deploy('blog', { services: STACK.services, volumes: { files: {} } });
@@ -112,6 +97,22 @@ test('backups and restores start restic no more often than they must, and leave 
     assert.deepEqual(isDeepStrictEqual(first, expected) ? first : await backUpTwice(), expected);
     await cluster.swarm('stack', 'rm', '--volumes', 'blog');
   });
+
+  const vault = new Vault(t);
+  await vault.addAsOnlyTarget(cluster);
+  await deploy('shop', STACK);
+  await runs.take();
+  for (const [command, expected] of EXPECTED)
+    await t.test(command, async (t) => {
+      await cluster.swarm(...command.split(' '));
+      const containers = await runs.take();
+      t.diagnostic(`${containers.flat().length} runs in ${containers.length} containers`);
+      assert.deepEqual(
+        containers.map((commands) => commands.join(', ')),
+        expected,
+      );
+      await until('its containers are gone', async () => (await listContainers()) === '');
+    });
 
   await t.test('a WAL archive, whose reconciliations run beside the commands', async (t) => {
     await deploy('pg', DATABASE);
@@ -149,7 +150,7 @@ test('backups and restores start restic no more often than they must, and leave 
     const restic = `${await resticProgram()} --no-cache -p vault.password -r ${top}/_archive.pg_db`;
     await cluster.swarm('stack', 'backups', '--delete', '--dry-run', 'pg');
     await vault.type(lab, 'h1', `${restic} backup --stdin-from-command -- sh -c 'kill -9 $PPID' || true`);
-    assert.match((await deleteBackups('pg')).stderr, /restic unlock/);
+    assert.match((await deleteBackups('pg')).stderr, / is locked/);
     assert.ok(listFilled().includes('_archive.pg_db'));
     await vault.type(lab, 'h1', `${restic} unlock`);
     assert.match((await deleteBackups('pg')).stdout, /^- the remaining data and the WAL archive of the volume pg_db /);
