@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { SimClock } from '../../../../lib/clock.js';
+import type { NetworkChanges } from '../../../../proto/gen/swarm/v1/NetworkChanges.js';
+import { getCodec } from '../../../../proto/messages.js';
 import { makeService, makeVolume } from '../../../../proto/objects.js';
 import { makeStackBackup, makeStackOperation } from '../../../../proto/stack-backup-objects.js';
 import type { StackOperation } from '../../../../proto/types.js';
@@ -10,8 +12,8 @@ import { apply, emptyRecords, network } from '../../../testing/networks.js';
 import { storeWith } from '../../../testing/store.js';
 import { computeNodeRecords, NodeNetworkCursor } from './node-networks.js';
 import { NetworkProjection } from './projection.js';
-import { networkChangesCodec } from './record-log.js';
 
+const changesCodec = getCodec<object, NetworkChanges>('NetworkChanges');
 const ports = [{ target_port: 80, published_port: 8080, publish_mode: 'ingress' as const }];
 const RESTORE = makeStackOperation({
   kind: 'restore',
@@ -38,7 +40,7 @@ test('restores: nodes have the networks of services that do not exist yet, until
   });
   const listNetworks = (): string[] =>
     agents.map(({ id, sent, has }) => {
-      apply(has, networkChangesCodec.decode(Buffer.concat(sent.takeDelta().fields)));
+      apply(has, changesCodec.decode(Buffer.concat(sent.takeDelta().fields)));
       assert.deepEqual(has, computeNodeRecords(new NetworkProjection(store.view), id));
       return [...has.networks.keys()].sort().join();
     });
