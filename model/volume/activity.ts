@@ -79,6 +79,12 @@ export function getStackActivity(record: StackBackup | undefined): DataActivity 
   return kind === 'restore' && phase === 'starting' ? 'stack start' : `stack ${kind}`;
 }
 
+/** Returns the stack's operation, if that is a restore or a test which knows the services that it creates. */
+export const findPlannedRestore = ({ operation }: StackBackup): StackOperation | undefined =>
+  operation && operation.services.length > 0 && !operation.data_only && operation.phase !== 'removing'
+    ? operation
+    : undefined;
+
 /** Whether the stack's running restore has made this revision, to start the services of its set. */
 export const isRestoreRevision = (view: StackBackupLookup, { stack, request_id }: StackRevision): boolean =>
   view.stackBackups.get(stack)?.operation?.id === request_id;

@@ -15,6 +15,7 @@ import { isNetworkUsable } from '../../../../model/network/needs.js';
 import { listClaimedHosts, getServedRoutes } from '../../../../model/route/hosts.js';
 import { listMaintenanceChanges } from '../../../../model/route/maintenance.js';
 import { runsProxy } from '../../../../model/route/settings.js';
+import { findPlannedRestore } from '../../../../model/volume/activity.js';
 import type { NodeNetwork } from '../../../../proto/gen/swarm/v1/NodeNetwork.js';
 import { isSameMessage } from '../../../../proto/objects.js';
 import type {
@@ -48,7 +49,7 @@ import {
   type ProjectedRecord,
 } from './records.js';
 import { listAbandonedInSlot } from './replaced.js';
-import { findPlannedRestore, listRestoreNetworkIds } from './restores.js';
+import { listRestoreNetworkIds } from './restores.js';
 import {
   assessGap,
   buildCertificateRecords,

@@ -5,14 +5,8 @@
  */
 import { listClusterNetworks, usesMesh } from '../../../../model/network/needs.js';
 import { getFutureNodeId } from '../../../../model/volume/activity.js';
-import type { StackBackup, StackOperation } from '../../../../proto/types.js';
+import type { StackOperation } from '../../../../proto/types.js';
 import type { StoreView } from '../../../store/types.js';
-
-/** Returns the stack's operation, if that is about to create services. */
-export const findPlannedRestore = ({ operation }: StackBackup): StackOperation | undefined =>
-  operation && operation.services.length > 0 && !operation.data_only && operation.phase !== 'removing'
-    ? operation
-    : undefined;
 
 /** Only the nodes that get data are sure to get tasks. The ingress network is on every node. */
 export function listRestoreNetworkIds(
