@@ -21,8 +21,8 @@ export class SimulatedVolumes {
     this.#clock = clock;
     this.#calls = new NodeCallServer(
       {
-        'image-volumes': async () => ({ images: [] }),
-        'volume-survey': async ({ names, marked }) => ({
+        'image-volumes': () => Promise.resolve({ images: [] }),
+        'volume-survey': ({ names, marked }) => Promise.resolve({
           found: [...this.#volumes].filter(([name, { mark }]) => !names || names.includes(name) || (marked && mark)),
           now: clock.now(),
         }),

@@ -7,7 +7,6 @@ import { SeededRandom } from '../../../lib/random.js';
 import { FEATURE_LEVEL } from '../../../lib/version.js';
 import { makeCluster, makeNode, makeTask } from '../../../proto/objects.js';
 import type { TaskState } from '../../../proto/types.js';
-import type { CallNode } from '../../access/tunnels/node-calls.js';
 import type { StoreChange } from '../../store/types.js';
 import { newTask, web } from '../../testing/dispatcher.js';
 import { storeWith } from '../../testing/store.js';
@@ -22,7 +21,7 @@ test('worker copies: decisions and the end of a task are sent at once, and its p
   const createCopy = t.mock.fn(() => Promise.resolve([Buffer.from('sealed')]));
   const loop = new WorkerCopyLoop({
     ...{ store, clock, createCopy, log: silentLog, random: new SeededRandom(1), onFatal: assert.ifError },
-    callNode: (() => Promise.resolve({ names: [] })) as CallNode,
+    callNode: () => Promise.resolve({ names: [] }),
     filesets: { openPacked: () => assert.fail('there is no fileset') },
   });
   loop.start();
