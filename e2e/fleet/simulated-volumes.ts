@@ -22,10 +22,11 @@ export class SimulatedVolumes {
     this.#calls = new NodeCallServer(
       {
         'image-volumes': () => Promise.resolve({ images: [] }),
-        'volume-survey': ({ names, marked }) => Promise.resolve({
-          found: [...this.#volumes].filter(([name, { mark }]) => !names || names.includes(name) || (marked && mark)),
-          now: clock.now(),
-        }),
+        'volume-survey': ({ names, marked }) =>
+          Promise.resolve({
+            found: [...this.#volumes].filter(([name, { mark }]) => !names || names.includes(name) || (marked && mark)),
+            now: clock.now(),
+          }),
       },
       { clock, log },
     );
