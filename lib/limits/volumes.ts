@@ -54,10 +54,15 @@ export const volumeLimits = {
    * exist on their engines.
    */
   findings_ms: 3000,
-  /** Replaces `findings_ms` if the plan adds no service, volume, folder or port, as in an unchanged deploy. */
+  /**
+   * Replaces `findings_ms` if the plan adds no service, volume, folder or port, as in an unchanged deploy, or if a wider
+   * search follows.
+   */
   findings_quick_ms: 750,
   /** Nodes that a plan queries, each through a connection of its own. */
   findings_nodes_max: 100,
+  /** Up to this many nodes are cheap enough to ask that a question never waits to share its calls with others. */
+  small_swarm_nodes_max: 10,
   /**
    * Unused records of data on removed nodes. No node can report that such data is gone, so the oldest are dropped,
    * unless a stored specification mounts them.

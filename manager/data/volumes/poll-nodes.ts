@@ -15,6 +15,12 @@ export interface NodePollOptions {
   clock: Clock;
 }
 
+export interface NodePollScope {
+  among?: ReadonlySet<string>;
+  ms?: Millis;
+  signal: AbortSignal;
+}
+
 /**
  * Returns the answers that arrive within `ms`. `among` restricts the call to these node ids. At most
  * `findings_nodes_max` ready nodes are asked. The oldest nodes are preferred: callers look for leftovers of Docker
@@ -24,7 +30,7 @@ export async function pollNodes<Name extends NodeCallName>(
   { store, callNode, clock }: NodePollOptions,
   name: Name,
   request: NodeCallRequest<Name>,
-  { among, ms = limits.findings_ms, signal }: { among?: ReadonlySet<string>; ms?: Millis; signal: AbortSignal },
+  { among, ms = limits.findings_ms, signal }: NodePollScope,
 ): Promise<(NodeCallResult<Name> & { node: Node })[]> {
   const nodes = [...store.view.nodes.values()]
     .filter((node) => canBeSurveyed(node) && (among?.has(node.id) ?? true))

@@ -1,14 +1,15 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { formatRfc3339 } from '../../../lib/clock.js';
+import { formatRfc3339, sleep } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import type { VolumeFinding } from '../../../model/volume/calls/survey.js';
 import type { VolumeInput } from '../../../proto/gen/swarm/v1/Volume.js';
+import { makeNode } from '../../../proto/objects.js';
 import type { CallNode, NodeCallOptions } from '../../access/tunnels/node-calls.js';
 import { planVolumeRecheck } from '../../cluster/recovery/volumes.js';
 import { VolumeStore } from '../../testing/volumes.js';
-import { createSurveyFunction, type VolumeSurveyQuery } from './ask-node.js';
+import { createSurveyFunction, type SurveyNodeFunction, type VolumeSurveyQuery } from './ask-node.js';
 import { VolumeSurveyor } from './surveyor.js';
 
 type Disks = Record<string, (Partial<VolumeFinding> & { onScan?: () => void }) | 'silent'>;
@@ -144,4 +145,57 @@ test('survey: an awaited node must answer this survey, although it has answered 
   disks['h2'] = { mark: 'm' };
   await world.clock.advance(limits.volume_survey_ms + 5_000);
   assert.deepEqual([world.volume().survey, world.records()], ['done', ['data on h2 for db']]);
+});
+
+const CALL_MS = 100;
+
+/** Adds nodes up to `size`. Each takes `CALL_MS` to answer, and the last has data under every name. */
+async function countingCalls(size: number) {
+  const world = await VolumeStore.open();
+  for (let index = world.view.nodes.size + 1; index <= size; index++)
+    await world.write({
+      action: 'create',
+      kind: 'node',
+      object: makeNode({ id: `h${index}`, status: { state: 'ready' } }),
+    });
+  const calls = { total: 0, open: 0, mostOpen: 0 };
+  const surveyNode: SurveyNodeFunction = async (nodeId, { names }) => {
+    calls.total++;
+    calls.mostOpen = Math.max(calls.mostOpen, ++calls.open);
+    await sleep(world.clock, CALL_MS);
+    calls.open--;
+    const present = nodeId === `h${size}` ? names : [];
+    return { nodeId, found: new Map(present.map((name) => [name, { shared: false, empty: false, modified: 1 }])) };
+  };
+  new VolumeSurveyor({ ...world.options, surveyNode, onSkipped: () => assert.fail('a node was skipped') }).start();
+  const addVolume = async (name: string): Promise<void> => {
+    await world.putService(name, { source: name });
+    await world.putVolume({ id: name, name, services: [name], in_use: true, survey: 'due' });
+  };
+  return { world, calls, addVolume };
+}
+
+test('survey: in a large swarm, new volumes share a few rounds, which ask every node but not all at once', async () => {
+  const { world, calls, addVolume } = await countingCalls(150);
+  for (let index = 0; index < 30; index++) {
+    await addVolume(`data${index}`);
+    await world.clock.advance(CALL_MS);
+  }
+  await world.clock.advance(10_000);
+  assert.deepEqual(calls, { total: 2 * 150, open: 0, mostOpen: 32 });
+  const located = [...world.view.volumes.values()].filter(
+    ({ survey, node_id }) => survey === 'done' && node_id === 'h150',
+  );
+  assert.equal(located.length, 30);
+});
+
+test('survey: in a small swarm, a new volume is surveyed at once, also right after another', async () => {
+  const size = limits.small_swarm_nodes_max;
+  const { world, calls, addVolume } = await countingCalls(size);
+  for (const name of ['first', 'second']) {
+    await addVolume(name);
+    assert.equal(calls.open, size);
+    await world.clock.advance(CALL_MS);
+    assert.equal(world.view.volumes.get(name)?.survey, 'done');
+  }
 });

@@ -13,6 +13,7 @@
 import { formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { getErrorMessage } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
+import { mapConcurrently } from '../../../lib/map-concurrently.js';
 import { volumeAllows } from '../../../model/volume/arbiter.js';
 import { isSameMessage } from '../../../proto/objects.js';
 import type { Volume } from '../../../proto/types.js';
@@ -32,6 +33,16 @@ import { canBeSurveyed, listNodesToSurvey, applySurveyRound } from './survey.js'
 const DUE_KEY = 'due';
 const UNUSED_KEY = 'unused';
 const RETRY_DELAY_MS = 2000;
+/**
+ * Each call costs the leader a TLS handshake. Hundreds at once would delay raft's heartbeats, and would time out while
+ * they wait for each other, so that their nodes would count as not having the volume.
+ */
+const CONCURRENT_CALLS = 32;
+/**
+ * The pause after a round, for each node that it has asked beyond those of a small swarm. A round costs about the same
+ * for any number of volumes, and those that become due in the pause share the next one.
+ */
+const PAUSE_PER_NODE_MS = 20;
 
 export interface VolumeSurveyorOptions extends LoopOptions {
   surveyNode: SurveyNodeFunction;
@@ -43,6 +54,8 @@ export class VolumeSurveyor extends KeyedLoop<VolumeSurveyorOptions> {
   readonly name = 'volume-surveyor';
   /** When this leader first noticed a recovery, by the monotonic clock. */
   #recoveredAt: Millis | undefined;
+  /** When the pause after the last round ends, by the monotonic clock. */
+  #nextRoundAt: Millis = -Infinity;
 
   override stop(): Promise<void> {
     this.#recoveredAt = undefined;
@@ -55,6 +68,8 @@ export class VolumeSurveyor extends KeyedLoop<VolumeSurveyorOptions> {
       (volume) => getQueueKey(this.options.store.view, volume) === key,
     );
     if (volumes.length === 0) return;
+    const pauseLeft = this.#nextRoundAt - clock.monotonic();
+    if (pauseLeft > 0) return this.enqueueAfter(key, pauseLeft);
     if (volumes.some(({ survey }) => survey === 'after_recovery')) this.#recoveredAt ??= clock.monotonic();
     const getAnswers = await this.jobs.run((signal) => this.#queryNodes(volumes, signal));
     // Each volume gets its own transaction, so that it sees the results for the previous volumes. Otherwise, two volume
@@ -107,26 +122,20 @@ export class VolumeSurveyor extends KeyedLoop<VolumeSurveyorOptions> {
     volumes: readonly Volume[],
     signal: AbortSignal,
   ): Promise<(volume: Volume) => VolumeSurveyAnswer[]> {
-    const { store, log } = this.options;
+    const { store, clock, log } = this.options;
     const nodes = new Map(volumes.map((volume) => [volume, listNodesToSurvey(store.view, volume)]));
     const questions = [...nodes].flatMap(([volume, ids]) => ids.map((nodeId) => ({ nodeId, volume })));
     const answers = new Map<string, VolumeSurveyAnswer>();
-    await Promise.all(
-      [...Map.groupBy(questions, ({ nodeId }) => nodeId)].map(([nodeId, nodeQuestions]) =>
-        this.#queryNode(
-          nodeId,
-          nodeQuestions.map(({ volume }) => volume),
-          signal,
-        ).then(
-          (answer) => answers.set(nodeId, answer),
-          (error: unknown) =>
-            log.info(
-              { loop: this.name, node: nodeId, reason: getErrorMessage(error) },
-              'a node has not told its volumes',
-            ),
-        ),
-      ),
-    );
+    const byNode = [...Map.groupBy(questions, ({ nodeId }) => nodeId)];
+    await mapConcurrently(byNode, CONCURRENT_CALLS, async ([nodeId, nodeQuestions]) => {
+      const nodeVolumes = nodeQuestions.map(({ volume }) => volume);
+      try {
+        answers.set(nodeId, await this.#queryNode(nodeId, nodeVolumes, signal));
+      } catch (error) {
+        log.info({ loop: this.name, node: nodeId, reason: getErrorMessage(error) }, 'a node has not told its volumes');
+      }
+    });
+    this.#nextRoundAt = clock.monotonic() + PAUSE_PER_NODE_MS * (byNode.length - limits.small_swarm_nodes_max);
     signal.throwIfAborted();
     return (volume) => (nodes.get(volume) ?? []).flatMap((nodeId) => answers.get(nodeId) ?? []);
   }

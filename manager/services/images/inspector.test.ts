@@ -4,10 +4,14 @@ import { once } from 'node:events';
 import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import test, { type TestContext } from 'node:test';
-import { SimClock } from '../../../lib/clock.js';
+import { SimClock, sleep } from '../../../lib/clock.js';
+import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { silentLog } from '../../../lib/log.js';
 import { summarizeImageConfig } from '../../../model/image/config.js';
+import { makeNode, makeService, makeTask } from '../../../proto/objects.js';
+import type { CallNode } from '../../access/tunnels/node-calls.js';
+import type { StoreChange } from '../../store/types.js';
 import { storeWith } from '../../testing/store.js';
 import { ImageInspector } from './inspector.js';
 import { listRegistryOrigins } from './registry-client.js';
@@ -101,4 +105,65 @@ test('inspector: a configuration with fields of other types declares nothing', (
   };
   for (const config of [odd, null, 'text'])
     assert.deepEqual(summarizeImageConfig('a', config), summarizeImageConfig('a', {}));
+});
+
+const NODES = 50;
+const CALL_MS = 100;
+
+/** A task of "db:1" runs on h7. `disks` has the images of each node. */
+async function setUpLargeSwarm(disks: Record<string, string[]>) {
+  const clock = new SimClock();
+  const nodes = Array.from({ length: NODES }, (_, index): StoreChange => {
+    return { action: 'create', kind: 'node', object: makeNode({ id: `h${index}`, status: { state: 'ready' } }) };
+  });
+  const task = makeTask({
+    id: 't',
+    service_id: 'db',
+    node_id: 'h7',
+    spec: { container_spec: { image: 'db:1' } },
+    status: { state: 'running' },
+  });
+  const asked: string[] = [];
+  const callNode = async (node: string, _: string, { images }: { images: string[] }) => {
+    asked.push(node);
+    const present = images.filter((image) => disks[node]?.includes(image));
+    await sleep(clock, CALL_MS);
+    if (images.includes('no name')) throw swarmError('INTERNAL', { detail: 'invalid reference format' });
+    return { images: present.map((image) => summarizeImageConfig(image, {})) };
+  };
+  const store = await storeWith(clock, [
+    ...nodes,
+    { action: 'create', kind: 'service', object: makeService({ id: 'db', spec: { name: 'db' } }) },
+    { action: 'create', kind: 'task', object: task },
+  ]);
+  const inspector = new ImageInspector({ clock, store, log: silentLog, callNode: callNode as CallNode, registry: {} });
+  const find = async (image: string, signal = new AbortController().signal): Promise<string[]> =>
+    (await inspector.inspect({ images: [image], lookups: [] }, signal)).images.map((summary) => summary.image);
+  return { clock, asked, find };
+}
+
+test('inspector: a large swarm is searched only if the node that runs the image does not have it', async () => {
+  for (const [holder, calls] of Object.entries({ h7: 1, h30: 1 + NODES })) {
+    const { clock, asked, find } = await setUpLargeSwarm({ [holder]: ['db:1'] });
+    const found = find('db:1');
+    await clock.advance(limits.findings_ms);
+    assert.deepEqual([await found, asked.length], [['db:1'], calls]);
+  }
+});
+
+test('inspector: requests that arise during a search share the next one, and cannot spoil it', async () => {
+  const disks: Record<string, string[]> = { h20: ['db:3'] };
+  const { clock, asked, find } = await setUpLargeSwarm(disks);
+  const first = find('db:2');
+  await clock.advance(CALL_MS / 2);
+  disks['h30'] = ['db:2'];
+  const caller = new AbortController();
+  const cancelled = assert.rejects(find('db:4', caller.signal));
+  const later = ['db:2', 'db:3', 'no name'].map((image) => find(image));
+  await clock.advance(1);
+  caller.abort();
+  await clock.advance(limits.findings_ms);
+  await cancelled;
+  assert.deepEqual(await Promise.all([first, ...later]), [[], ['db:2'], ['db:3'], []]);
+  assert.equal(asked.length, 2 * NODES);
 });

@@ -2,6 +2,7 @@
 import { getErrorMessage } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import type { Log } from '../../../lib/log.js';
+import { SingleFlight } from '../../../lib/single-flight.js';
 import { raceWithAbort, runWithTimeout } from '../../../lib/timeout.js';
 import { summarizeImageConfig } from '../../../model/image/config.js';
 import { toCanonicalImageName } from '../../../model/image/pulled.js';
@@ -10,8 +11,8 @@ import type { FindImageVolumesRequest } from '../../../proto/gen/swarm/v1/FindIm
 import type { FindImageVolumesResponse } from '../../../proto/gen/swarm/v1/FindImageVolumesResponse.js';
 import type { ImageLookup } from '../../../proto/gen/swarm/v1/ImageLookup.js';
 import type { ImageVolumes } from '../../../proto/gen/swarm/v1/ImageVolumes.js';
-import { pollNodes, type NodePollOptions } from '../../data/volumes/poll-nodes.js';
-import { checkImage } from '../../rules/validate/image.js';
+import { pollNodes, type NodePollOptions, type NodePollScope } from '../../data/volumes/poll-nodes.js';
+import { checkImage, isImageReference } from '../../rules/validate/image.js';
 import { findStoredAuth, type ImageRegistry } from './digests.js';
 import { downloadImageConfig, isInsecureRegistry, listRegistryOrigins } from './registry-client.js';
 import { RegistryTransport } from './registry-transport.js';
@@ -25,6 +26,14 @@ export class ImageInspector {
   readonly #options: Options;
   /** By canonical name. Docker Hub counts each download as a pull, and the content of a digest never changes. */
   readonly #downloaded = new Map<string, Promise<ImageVolumes | undefined>>();
+  /** The images for the next run of `#search`. */
+  readonly #wanted = new Set<string>();
+  /** Asks the nodes once for all requests that wait. Since they share the run, none of them may cancel it. */
+  readonly #search = new SingleFlight(() => {
+    const images = [...this.#wanted];
+    this.#wanted.clear();
+    return this.#askNodes(images, { signal: new AbortController().signal });
+  });
 
   constructor(options: Options) {
     this.#options = options;
@@ -32,14 +41,36 @@ export class ImageInspector {
 
   async inspect({ images, lookups }: FindImageVolumesRequest, signal: AbortSignal): Promise<FindImageVolumesResponse> {
     for (const { image } of lookups) checkImage(image);
-    const answers = await pollNodes(this.#options, 'image-volumes', { images }, { signal });
     const found = new Map<string, ImageVolumes>();
-    for (const summary of answers.flatMap((answer) => answer.images))
+    for (const summary of await this.#findOnNodes(images, signal))
       if (!found.get(summary.image)?.is_exact) found.set(summary.image, summary);
     const missing = lookups.filter(({ image }) => getImageDigest(image) !== '' && !found.get(image)?.is_exact);
     const downloads = missing.slice(0, limits.image_lookups_max).map((lookup) => this.#lookUp(lookup, signal));
     for (const summary of await Promise.all(downloads)) if (summary) found.set(summary.image, summary);
     return { images: [...found.values()] };
+  }
+
+  /** In a large swarm, first asks one node that runs each image, and searches only for the images that remain. */
+  async #findOnNodes(images: string[], signal: AbortSignal): Promise<ImageVolumes[]> {
+    const { view } = this.#options.store;
+    if (view.nodes.size <= limits.small_swarm_nodes_max) return this.#askNodes(images, { signal });
+    const nodeByImage = new Map<string, string>();
+    for (const { spec, status, node_id } of view.tasks.values())
+      if (status.state === 'running') nodeByImage.set(spec.container_spec.image, node_id);
+    const among = new Set(images.flatMap((image) => nodeByImage.get(image) ?? []));
+    const found = await this.#askNodes(images, { among, ms: limits.findings_quick_ms, signal });
+    const exact = new Set(found.flatMap(({ image, is_exact }) => (is_exact ? image : [])));
+    // An engine refuses an invalid name, which would fail the call for the other requests too.
+    const remaining = new Set(images.filter((image) => !exact.has(image) && isImageReference(image)));
+    if (remaining.size === 0) return found;
+    for (const image of remaining) this.#wanted.add(image);
+    const searched = await raceWithAbort(this.#search.request(), signal);
+    return [...found, ...searched.filter(({ image }) => remaining.has(image))];
+  }
+
+  async #askNodes(images: string[], scope: NodePollScope): Promise<ImageVolumes[]> {
+    const answers = await pollNodes(this.#options, 'image-volumes', { images }, scope);
+    return answers.flatMap((answer) => answer.images);
   }
 
   async #lookUp(lookup: ImageLookup, signal: AbortSignal): Promise<ImageVolumes | undefined> {
