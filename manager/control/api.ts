@@ -116,17 +116,20 @@ interface ClusterApiOptions
   features?: FeatureDetector;
 }
 
+type MethodOptions = ClusterApiOptions & { imageInspector: ImageInspector };
+
 /**
  * Creates the control API, which every manager serves. Each call sees everything that was committed before it began,
  * and writes go to the leader. proto/rpc/policy.ts has already decided which nodes may call, and manager/access/roles/
  * decides what each user role allows.
  */
 export function createClusterApi(options: ClusterApiOptions): ClusterApi {
+  const shared = { ...options, imageInspector: new ImageInspector(options) };
   const methods = buildClusterMethods((callInfo) => (request, call, sink) => {
     const serve = (store: Store, servedRequest = request, servedSink = sink, stop?: AbortSignal): Promise<unknown> => {
       const servedCall = stop ? { ...call, signal: AbortSignal.any([call.signal, stop]) } : call;
       const attributedStore = withOrigin(store, () => ({ author: call.author ?? '' }));
-      return createMethod({ ...options, store: attributedStore }, callInfo)(servedRequest, servedCall, servedSink);
+      return createMethod({ ...shared, store: attributedStore }, callInfo)(servedRequest, servedCall, servedSink);
     };
     /** The calling user (the holder of a certificate or sign-in), if their role is below `admin`. */
     const restrictedUser = findRestrictedHolder(call.caller);
@@ -147,7 +150,7 @@ export function createClusterApi(options: ClusterApiOptions): ClusterApi {
  * Creates the implementation of one call, on a wrapper of the cluster store that records the call's author in every
  * write. Since this happens for each call, any state that must outlive a call has to come in through the options.
  */
-function createMethod(options: ClusterApiOptions, { name, method }: ControlCallInfo): AnyMethod {
+function createMethod(options: MethodOptions, { name, method }: ControlCallInfo): AnyMethod {
   const selfAuthorizing: Partial<ClusterMethods> = createSelfAuthorizingMethods(options);
   if (method in selfAuthorizing) return selfAuthorizing[method] as AnyMethod;
   const handle = createHandlers(options)[method as keyof Handlers] as (request: object, call: ClusterCall) => unknown;
@@ -160,7 +163,7 @@ function createMethod(options: ClusterApiOptions, { name, method }: ControlCallI
 
 /** The rules call the API as this manager, so that a caller with a restricted role gets the same questions. */
 const createQuestionFinder =
-  (options: ClusterApiOptions, { signal, caller }: ClusterCall, isPreview = false): QuestionFinder =>
+  (options: MethodOptions, { signal, caller }: ClusterCall, isPreview = false): QuestionFinder =>
   async (proposal) => {
     const { view } = options.store;
     const call: ClusterCall = { caller: { kind: 'local' }, signal };
@@ -202,8 +205,8 @@ type Handlers = {
  * stack. A "grant" is the record of a user's certificate or sign-in. `promote` promotes a canary, and `promoteStandby`
  * a PostgreSQL replica. `testPaths` probes the network paths between nodes.
  */
-function createHandlers(options: ClusterApiOptions): Handlers {
-  const { store, clock } = options;
+function createHandlers(options: MethodOptions): Handlers {
+  const { store, clock, imageInspector } = options;
   const services = new ServiceApi(options);
   const stacks = new StackApi(options);
   const filesets = new FilesetApi(options);
@@ -222,7 +225,6 @@ function createHandlers(options: ClusterApiOptions): Handlers {
   const networks = new NetworkApi(options);
   const volumes = new VolumeApi(options);
   const engineInventory = new EngineInventory(options);
-  const imageInspector = new ImageInspector(options);
   const settings = new SettingsApi(options);
 
   return {

@@ -8,10 +8,12 @@ import { SimClock, sleep } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { silentLog } from '../../../lib/log.js';
+import { SeededRandom } from '../../../lib/random.js';
 import { summarizeImageConfig } from '../../../model/image/config.js';
 import { makeNode, makeService, makeTask } from '../../../proto/objects.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import type { StoreChange } from '../../store/types.js';
+import { apiWith } from '../../testing/api.js';
 import { storeWith } from '../../testing/store.js';
 import { ImageInspector } from './inspector.js';
 import { listRegistryOrigins } from './registry-client.js';
@@ -136,9 +138,11 @@ async function setUpLargeSwarm(disks: Record<string, string[]>) {
     { action: 'create', kind: 'service', object: makeService({ id: 'db', spec: { name: 'db' } }) },
     { action: 'create', kind: 'task', object: task },
   ]);
-  const inspector = new ImageInspector({ clock, store, log: silentLog, callNode: callNode as CallNode, registry: {} });
-  const find = async (image: string, signal = new AbortController().signal): Promise<string[]> =>
-    (await inspector.inspect({ images: [image], lookups: [] }, signal)).images.map((summary) => summary.image);
+  const api = apiWith({ clock, store, random: new SeededRandom(1), callNode: callNode as CallNode });
+  const find = async (image: string, signal = new AbortController().signal): Promise<string[]> => {
+    const found = await api.findImageVolumes({ images: [image], lookups: [] }, { caller: { kind: 'local' }, signal });
+    return found.images.map((summary) => summary.image);
+  };
   return { clock, asked, find };
 }
 
