@@ -2,6 +2,7 @@
 import type { Clock, Millis } from '../../../lib/clock.js';
 import { SwarmError, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
+import { mapConcurrently } from '../../../lib/map-concurrently.js';
 import { runWithTimeout } from '../../../lib/timeout.js';
 import type { NodeCallName, NodeCallRequest, NodeCallResult } from '../../../model/volume/calls/calls.js';
 import type { Node } from '../../../proto/types.js';
@@ -18,6 +19,8 @@ export interface NodePollOptions {
 export interface NodePollScope {
   among?: ReadonlySet<string>;
   ms?: Millis;
+  /** How many calls may be open at once. Default: all. */
+  concurrency?: number;
   signal: AbortSignal;
 }
 
@@ -30,7 +33,7 @@ export async function pollNodes<Name extends NodeCallName>(
   { store, callNode, clock }: NodePollOptions,
   name: Name,
   request: NodeCallRequest<Name>,
-  { among, ms = limits.findings_ms, signal }: NodePollScope,
+  { among, ms = limits.findings_ms, concurrency, signal }: NodePollScope,
 ): Promise<(NodeCallResult<Name> & { node: Node })[]> {
   const nodes = [...store.view.nodes.values()]
     .filter((node) => canBeSurveyed(node) && (among?.has(node.id) ?? true))
@@ -38,16 +41,15 @@ export async function pollNodes<Name extends NodeCallName>(
     .slice(0, limits.findings_nodes_max);
   const createTimeoutError = (): Error => swarmError('CANCELLED', { why: 'no answer in time' });
   const answers = await runWithTimeout(clock, { ms, createTimeoutError, signal }, (deadlineSignal) =>
-    Promise.all(
-      nodes.map(async (node) => {
-        try {
-          return [{ ...(await callNode(node.id, name, request, { signal: deadlineSignal })), node }];
-        } catch (error) {
-          if (error instanceof SwarmError) return [];
-          throw error;
-        }
-      }),
-    ),
+    mapConcurrently(nodes, concurrency ?? nodes.length, async (node) => {
+      try {
+        deadlineSignal.throwIfAborted();
+        return [{ ...(await callNode(node.id, name, request, { signal: deadlineSignal })), node }];
+      } catch (error) {
+        if (error instanceof SwarmError) return [];
+        throw error;
+      }
+    }),
   );
   return answers.flatMap((nodeAnswers) => nodeAnswers);
 }

@@ -160,7 +160,8 @@ test('inspector: requests that arise during a search share the next one, and can
   const { clock, asked, find } = await setUpLargeSwarm(disks);
   const first = find('db:2');
   await clock.advance(CALL_MS / 2);
-  disks['h30'] = ['db:2'];
+  assert.equal(asked.length, 16);
+  disks[asked[0]!] = ['db:2'];
   const caller = new AbortController();
   const cancelled = assert.rejects(find('db:4', caller.signal));
   const later = ['db:2', 'db:3', 'no name'].map((image) => find(image));

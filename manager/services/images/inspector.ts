@@ -17,6 +17,9 @@ import { findStoredAuth, type ImageRegistry } from './digests.js';
 import { downloadImageConfig, isInsecureRegistry, listRegistryOrigins } from './registry-client.js';
 import { RegistryTransport } from './registry-transport.js';
 
+/** A busy manager accepts tunnels slowly. More would queue up in front of the surveys of volumes, and time them out. */
+const CONCURRENT_CALLS = 16;
+
 interface Options extends NodePollOptions {
   registry: Pick<ImageRegistry, 'getSettings'>;
   log: Log;
@@ -32,7 +35,7 @@ export class ImageInspector {
   readonly #search = new SingleFlight(() => {
     const images = [...this.#wanted];
     this.#wanted.clear();
-    return this.#askNodes(images, { signal: new AbortController().signal });
+    return this.#askNodes(images, { concurrency: CONCURRENT_CALLS, signal: new AbortController().signal });
   });
 
   constructor(options: Options) {
