@@ -2,6 +2,7 @@
 import { createServer } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { NodeCallServer } from '../../agent/server/calls.js';
+import { parseRequestTarget } from '../../engine/http/target.js';
 import { formatRfc3339, type Clock } from '../../lib/clock.js';
 import type { Log } from '../../lib/log.js';
 import { recognizeContainerServer } from '../../model/directories/servers.js';
@@ -55,7 +56,7 @@ export class SimulatedVolumes {
   /** Answers a manager's questions about volumes, and refuses its other requests. */
   serve(tunnel: Duplex): void {
     createServer((request, response) => {
-      const name = request.url?.slice(CALLS_PATH.length) ?? '';
+      const name = parseRequestTarget(request.url ?? '/').path.slice(CALLS_PATH.length);
       if (this.#calls.has(name)) this.#calls.serve(name, request, response).catch(() => tunnel.destroy());
       else response.writeHead(404).end();
     }).emit('connection', tunnel);
