@@ -35,7 +35,8 @@ test('archive: a new major version begins a new base backup', async (t) => {
     await shop.deploy({ image: 'postgres:15', mount, backup, environment: { PGDATA: `${mount}/fifteen` } });
     const old = await shop.stored();
     assert.notEqual(await shop.sql('SHOW max_slot_wal_keep_size'), '-1');
-    await shop.deploy({ image: 'postgres:18', mount, backup }, '--accept-empty-data', '--accept', 'incompatible-data');
+    const consents = ['empty-data', 'incompatible-data', 'upgrade-without-backup'].flatMap((one) => ['--accept', one]);
+    await shop.deploy({ image: 'postgres:18', mount, backup }, ...consents);
     const next = await shop.reaches(
       '18 has a base backup',
       ({ facts, has_base }) => facts['version'] === '18' && has_base,

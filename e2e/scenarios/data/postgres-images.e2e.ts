@@ -104,7 +104,7 @@ test('postgres: images and settings that users bring', async (t) => {
       const deployDebian = (...flags: string[]) =>
         deploy(stack, { image: 'postgres:15' }, { 'x-backup': BACKUP }, {}, ...flags);
       await assert.rejects(deployDebian(), new RegExp(`${warning.source}.*--accept incompatible-data`));
-      await deployDebian('--accept', 'incompatible-data');
+      await deployDebian('--accept', 'incompatible-data', '--accept', 'upgrade-without-backup');
       for (const flag of ['--test', '--yes'])
         assert.match(await said('volume', 'restore', flag, `${stack}_db`), warning);
     },
