@@ -38,7 +38,8 @@ async function dumpedTable(shop: Shop): Promise<void> {
   await shop.deploy({ backup: { method: 'dump', ...commands } });
   await shop.cluster.swarm('volume', 'backup', 'shop_db');
   await shop.sql('DROP TABLE customers');
-  await shop.restore('--yes', 'shop_db');
+  // A default backup may have come since.
+  await shop.restore('--yes', '--target', 'vault', 'shop_db');
   assert.equal(await shop.sql(NAMES), 'Cy');
 }
 

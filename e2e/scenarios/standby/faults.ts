@@ -97,7 +97,8 @@ export async function suffersFaults(t: TestContext, version: PostgresVersion): P
     await lab.heal(primary);
     await lab.swarm('h1', ['leave', '--force']);
     await lab.swarm('h1', ['manager', 'restore', '--advertise-addr', cluster.address('h1'), BACKUP]);
-    await lab.swarm('h1', ['node', 'rm', '--force', lost]);
+    // It may have held the last default backup.
+    await lab.swarm('h1', ['node', 'rm', '--force', '--yes', lost]);
     await lab.startSwarmd(primary);
     const states = () => lab.swarm('h1', ['node', 'ls', '--format', '{{.Hostname}} {{.Status}}']);
     await until('the former primary is back', async () => (await states()).includes(`${primary} Ready`));

@@ -48,6 +48,8 @@ test('standby: after a double fault, the newest data is advised first, and is ne
   if (!bank) return;
   const { cluster } = bank;
   const chapter = chapters(t);
+  // A default backup could be newer than the standby, and would then be advised first.
+  await cluster.swarm('update', '--default-backups=false');
   await failOver(bank, STRIKES['a command']);
 
   await chapter('the first command of status brings back every row that the standby had', async () => {
