@@ -17,7 +17,7 @@ const logBytes = async (shop: ArchivedShop): Promise<number> =>
   Number(await shop.sql('SELECT sum(size) FROM pg_ls_waldir()'));
 
 /** Writes 20 orders without a receiver, and waits for the base backup that ends the gap. */
-export async function outliveReceiver(shop: ArchivedShop): Promise<void> {
+async function outliveReceiver(shop: ArchivedShop): Promise<void> {
   const { chain } = await shop.reaches(
     'there is a base backup',
     ({ has_base }, { operation }) => has_base && !operation,
