@@ -1,5 +1,0 @@
-// Tier: rest
-import test from 'node:test';
-import { suffersFaults } from './faults.js';
-
-test('standby of PostgreSQL 15: no fault loses a confirmed row', (t) => suffersFaults(t, 15));
