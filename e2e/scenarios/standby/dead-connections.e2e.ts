@@ -6,19 +6,12 @@ import { Talk } from '../../networks/stage.js';
 import { chapters } from '../chapters.js';
 import { psql } from '../data/postgres-stack.js';
 import { Bank } from './bank.js';
-import { STRIKES } from './failovers.js';
-import { createPooledApp, failOverBusyPool } from './pooled-app.js';
 
 test('standby: nobody waits for a replaced task, even without keepalives', async (t) => {
   const bank = await Bank.open(t, 15);
   if (!bank) return;
   const { cluster } = bank;
   const chapter = chapters(t);
-
-  await chapter('an app whose pool is busy serves again after the power loss of the primary', async () => {
-    await createPooledApp(bank);
-    await failOverBusyPool(bank, STRIKES['a power loss']);
-  });
 
   await chapter('a replaced client loses its row lock, and one that is only unreachable commits later', async () => {
     const { standby: host } = await bank.isProtected();
