@@ -67,7 +67,7 @@ test('the folders of a server become volumes, and get backups', async (t) => {
   };
 
   const said = await type(`cat >compose.yaml; ${FILES}; ${edit('one')}; ${createTarget}; swarm stack deploy`);
-  assert.match(said, /without a backup.*"swarm stack deploy --convert-folders"/);
+  assert.doesNotMatch(said, /without a backup/);
   await sql('CREATE TABLE orders (id INT); INSERT INTO orders VALUES (1)');
   const uploads = await inApp(UPLOADS);
 
