@@ -37,10 +37,9 @@ test('writable folders under deploys, rollbacks and restores', async (t) => {
     const areBack = () =>
       until('the files are back', async () => (await inApp('cat src/* app.ini | xargs')) === 'v1 true v1');
     for (const flag of ['--rollback-on-failure', '']) {
-      // The hook fails only if it sees the new files.
-      await type(
-        `echo v2 | tee src/index app.ini; echo '! grep v2 /m/app.ini' >src/migrate; ! swarm stack deploy ${flag}`,
-      );
+      // The hook fails only if it sees the new files. The set before a migration would stop the task.
+      await type(`echo v2 | tee src/index app.ini; echo '! grep v2 /m/app.ini' >src/migrate
+        ! swarm stack deploy --no-backup ${flag}`);
       await areBack();
     }
     // This is the advice of `swarm status`. On the old files, the hook would pass.
