@@ -82,7 +82,7 @@ test('log search: what it cannot read ends with a message; roles apply, and a pu
   };
 
   await chapter('every role may search, and only an administrator may purge', async () => {
-    await create(cluster, 'leak', 'echo password=hunter2');
+    await create(cluster, 'leak', 'echo leaked hunter2');
     await isOnBoth('hunter2', 'leak');
     const [vera, ci] = [await holder('vera', '--role', 'view'), await holder('ci', '--role', 'deploy', '--stack', 'a')];
     for (const logs of [vera, ci]) {
