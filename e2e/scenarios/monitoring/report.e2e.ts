@@ -14,12 +14,14 @@ const RECEIVER = `let seen = 0;
 require('http').createServer((_, answer) => answer.writeHead(seen++ ? 403 : 200).end('${MARK}-answer')).listen(8099, '127.0.0.1')`;
 
 const CREATE = 'swarm service create --no-resolve-image --constraint node.hostname==h1 --restart-delay 2s';
+/** Of an exec, the daemon's log has only the program. So the keys in the script's arguments are run as programs. */
 const PLANT = `swarm alert add http://ana:${MARK}-password@127.0.0.1:8099/${MARK}-topic
 swarm update --alert-delay 1s
 swarm alert silence h3 --for 1h --comment ${MARK}-comment
 echo ${MARK}-secret | swarm secret create word -
 ${CREATE} --name calm --init busybox sleep 1d
-swarm exec calm echo ${MARK}-exec postgres://ana:${MARK}-url@db "$@"
+swarm exec calm echo postgres://ana:${MARK}-url@db
+for program in ${MARK}-exec "$@"; do swarm exec calm "$program" || true; done
 ${CREATE} -d --name talks --init --secret word --env WORD=${MARK}-env --health-interval 1s --health-retries 1 \\
   --health-cmd 'echo $WORD $(cat /run/secrets/word); false' busybox sh -c 'echo ${MARK}-printed; exec sleep 1d'
 ${CREATE} -d --name typo busybox ${MARK}-command
@@ -47,11 +49,12 @@ test('report: has no planted secret, on a manager, a worker, by ssh, without a q
   const laptop = new Laptop(lab, 'h4', { ...(await ssh.client('h4')), SWARM_HOST: 'ssh://root@h1' });
 
   await lab.must('h1', ['sh', '-ec', PLANT, 'sh', ...keys]);
-  const planted = ['exec', 'url', 'env', 'secret', 'command', 'mount', 'comment'].map((kind) => `${MARK}-${kind}`);
+  const planted = ['exec', 'env', 'secret', 'command', 'mount', 'comment'].map((kind) => `${MARK}-${kind}`);
   for (const text of [...keys, ...planted, 'alerts do not reach channel'])
     await until(`the status or the log has ${text}`, async () =>
       (await lab.must('h1', ['sh', '-c', `swarm status; cat ${LOG}`])).includes(text),
     );
+  assert.ok(!(await lab.must('h1', ['cat', LOG])).includes(`${MARK}-url`));
 
   const judge = (report: string, expected: RegExp): void => {
     t.diagnostic(report);
