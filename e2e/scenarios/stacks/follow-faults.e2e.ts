@@ -233,7 +233,7 @@ test('a followed branch reaches nothing outside its checkout, and says why it ca
     const elections = countElections();
     await git.run('for folder in $(seq 100); do mkdir -p notes/$folder; seq 500 | split -l 1 - notes/$folder/; done');
     for (let version = 10; version < 20; version++) {
-      await git.push('Keep many notes', { ...createPage(version), 'app/build.sh': 'true' });
+      await git.push('Keep many notes', { ...SHOP_FILES, ...createPage(version) });
       await expectPage(version);
     }
     assert.equal(countElections(), elections);
