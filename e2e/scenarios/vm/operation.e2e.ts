@@ -55,10 +55,14 @@ test('operation: on a real kernel, under systemd, a site is backed up and surviv
   await chapter('with no target, a set is stored on the host, and restored', async () => {
     // An emulated freeze may outlast the default limit, which only a target's settings can raise.
     await shop.swarm('stack stop shop');
-    assert.match(await shop.swarm('stack backup shop'), /(stored|nothing has changed since) the backup set/);
+    const said = await shop.swarm('stack backup shop');
+    const set = /(?:stored|nothing has changed since) the backup set (\w+)/.exec(said)?.[1] ?? assert.fail(said);
     assert.match(await shop.swarm('status || :'), /everything \(backup on the same host\): .*shop_stopped/);
-    await machine.run('echo damaged >/var/lib/docker/volumes/shop_stopped/_data/notes');
-    await shop.swarm('stack restore --yes shop');
+    await shop.swarm('stack start shop');
+    await shop.swarm(`exec shop_web sh -c 'echo damaged >/stopped/notes'`);
+    assert.deepEqual(await shop.awaitNotes('h1', 'stopped'), ['damaged']);
+    // A later default set may have the damage.
+    await shop.swarm(`stack restore --yes --set ${set} shop`);
     await shop.swarm('stack start shop');
     assert.deepEqual(await shop.awaitNotes('h1', 'stopped'), ['one']);
     await journal.collect();
