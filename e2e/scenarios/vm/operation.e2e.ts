@@ -99,9 +99,10 @@ test('operation: on a real kernel, under systemd, a site is backed up and surviv
     async () => {
       await machine.run(MAKE_REPOSITORY);
       await shop.swarm('image push busybox');
+      // After a refused commit, this would wait for the build, which waits for the test.
+      await shop.swarm('stack share blog path:/srv/posts:ro');
       const setup = await shop.swarm('stack follow blog root@127.0.0.1:/srv/blog --interval 1h');
       await machine.run('cat >>/root/.ssh/authorized_keys', `\n${/^ssh-ed25519 .*/m.exec(setup)?.[0]}\n`);
-      await shop.swarm('stack share blog path:/srv/posts:ro');
       const [result, limits] = await Promise.all([
         shop.swarm('stack follow blog --now'),
         machine.run(READ_BUILD_LIMITS),
