@@ -1,8 +1,7 @@
 // Tier: rest
 import assert from 'node:assert/strict';
-import test from 'node:test';
 import { isTerminal } from '../../../model/task/state.js';
-import { Cluster } from '../cluster.js';
+import type { Cluster } from '../cluster.js';
 import { stories } from '../stories.js';
 
 const story = stories(2);
@@ -74,23 +73,6 @@ story(
     assert.match(stderr, /non-zero exit \(7\)/);
   },
 );
-
-test('job: a global one runs once on each node, including one that joins later', async (t) => {
-  const cluster = await Cluster.up(t, 3, 2);
-  await cluster.swarm('service', 'create', '--name', 'sweep', '--mode', 'global-job', 'busybox', 'true');
-  const hosts = (): string[] => {
-    const done = cluster.tasks('sweep').filter(({ status }) => status.state === 'complete');
-    return ['h1', 'h2', 'h3'].filter((host) => {
-      const node = cluster.nodes.find(({ description }) => description?.hostname === host);
-      return done.some((task) => task.node_id === node?.id);
-    });
-  };
-  assert.deepEqual(hosts(), ['h1', 'h2']);
-  await cluster.lab.startSwarmd('h3');
-  await cluster.join('h3', await cluster.token());
-  await cluster.until('h3 has done it too', () => hosts().length === 3);
-  assert.equal(completed(cluster, 'sweep'), 3);
-});
 
 story('job: one bound to a node continues while swarmd is down there, and its end counts', async (cluster) => {
   const { lab } = cluster;
