@@ -68,6 +68,8 @@ test('wrong clocks: status names the host, and the swarm heals when the clock is
     assert.match((await join('h2')).stderr, /the clock of h2 says .* hours behind that of the manager/);
     await setClock('+0', 'h1');
     for (const host of ['h2', 'h3']) await until(`${host} has joined`, async () => (await join(host)).code === 0);
+    // Such a swarm has no recovery key, which status would report as a risk.
+    await lab.swarm('h1', ['manager', 'recovery-key']);
     await lab.swarm('h1', 'service create --name app --constraint node.hostname==h2 busybox sleep 1d'.split(' '));
     await heals();
   });
