@@ -51,6 +51,8 @@ test('data upgrade: volumes of 0.8.2 get marks while their tasks run, and its ba
   });
 
   await chapter("status leads the managers' backups out of the target whose password the worker has", async () => {
+    // The worker would run restic for a default backup too.
+    await cluster.swarm('update', '--default-backups=false');
     const status = async (): Promise<string> => (await cluster.trySwarm('status')).stdout.replace(/\s+/g, ' ');
     const id = (await cluster.swarm('info', '--format', '{{.ClusterID}}')).trim();
     const program = await resticProgram();
