@@ -63,7 +63,8 @@ export function claim(state: LabState): boolean {
 
 /** Removes a lab's folder. If it was the last one, also removes the parent folder. */
 export function removeFolder(lab: string): void {
-  rmSync(labDir(lab), { recursive: true, force: true, maxRetries: 5, retryDelay: 100 });
+  // Another process may sweep the folder at the same time. rmSync returns at the first entry that it finds missing.
+  while (existsSync(labDir(lab))) rmSync(labDir(lab), { recursive: true, force: true, maxRetries: 5, retryDelay: 100 });
   try {
     rmdirSync(LABS_DIR);
   } catch (error) {
@@ -98,8 +99,16 @@ function replace(path: string, value: object): void {
   writeFileSync(temporary, JSON.stringify(value, null, 2));
   renameSync(temporary, path);
 }
-const read = <T>(path: string): T | undefined =>
-  existsSync(path) ? (JSON.parse(readFileSync(path, 'utf8')) as T) : undefined;
+
+/** Returns undefined if the file is missing. Another process may be removing its lab. */
+function read<T>(path: string): T | undefined {
+  try {
+    return JSON.parse(readFileSync(path, 'utf8')) as T;
+  } catch (error) {
+    if (hasErrno(error, 'ENOENT')) return undefined;
+    throw error;
+  }
+}
 
 /** Returns the names of all labs on this machine, including dead ones. */
 export function listLabs(): string[] {
