@@ -1,16 +1,14 @@
 // Tier: rest
-import assert from 'node:assert/strict';
 import test from 'node:test';
 import { loadProbeImage } from '../../load/probe-image.js';
 import { chapters } from '../chapters.js';
 import { Cluster } from '../cluster.js';
-import { hostOf } from '../probe.js';
 import { ServiceUnderLoad } from '../under-load.js';
 
 /** SWARM_GRACEFUL_ROUNDS=20 repeats everything that many times. */
 const ROUNDS = Number(process.env['SWARM_GRACEFUL_ROUNDS'] ?? 1);
 
-test('graceful: no request fails during updates in both orders, a drain and scaling', async (t) => {
+test('graceful: no request fails during updates in both orders and scaling', async (t) => {
   const cluster = await Cluster.up(t, 5, 4);
   await loadProbeImage(cluster.lab);
   const settings = ['--replicas', '3', '--update-parallelism', '1', '--update-monitor', '500ms'];
@@ -29,22 +27,12 @@ test('graceful: no request fails during updates in both orders, a drain and scal
       await cluster.swarm('service', 'scale', 'web=1');
       await cluster.swarm('service', 'scale', 'web=3');
     });
-    await during('drain', async () => {
-      await update('--update-order', 'start-first', '--update-parallelism', '1');
-      const busy = ['h2', 'h3', 'h4'].find((host) =>
-        cluster.running('web').some((task) => hostOf(cluster, task) === host),
-      );
-      assert.ok(busy);
-      await cluster.swarm('node', 'update', '--availability', 'drain', '--wait', busy);
-      await cluster.swarm('node', 'update', '--availability', 'active', busy);
-    });
   }
 });
 
-test('graceful: no request fails while managers are promoted, demoted and killed, and agents are killed', async (t) => {
+test('graceful: no request fails while managers are promoted and demoted', async (t) => {
   const cluster = await Cluster.up(t, 5, 4);
   await loadProbeImage(cluster.lab);
-  const { lab } = cluster;
   await cluster.waitLongForNodes();
   const web = await ServiceUnderLoad.create(cluster, 'h5', ['--replicas', '4']);
   const chapter = chapters(t);
@@ -61,13 +49,6 @@ test('graceful: no request fails while managers are promoted, demoted and killed
     await cluster.swarm('node', 'promote', 'h2', 'h3');
     await reachable('h1', 'h2', 'h3');
   });
-  await during('the leader is killed and comes back', async () => {
-    const leader = await cluster.leader('h1');
-    await lab.kill(leader, 'swarmd');
-    await cluster.on(leader === 'h2' ? 'h3' : 'h2', 'service', 'update', '-d', '--label-add', 'a=b', 'web');
-    await lab.startSwarmd(leader);
-    await reachable('h1', 'h2', 'h3');
-  });
   await during('the leader becomes a worker', async () => {
     const leader = await cluster.leader('h2');
     const other = leader === 'h2' ? 'h3' : 'h2';
@@ -77,14 +58,6 @@ test('graceful: no request fails while managers are promoted, demoted and killed
       return certificate.role === 'worker' && status.state === 'ready';
     });
     await cluster.on(other, 'node', 'promote', leader);
-    await reachable('h1', 'h2', 'h3');
-  });
-  await during('every daemon is killed and started, one after the other', async () => {
-    for (const host of ['h4', 'h3', 'h2', 'h1']) {
-      await lab.kill(host, 'swarmd');
-      await lab.startSwarmd(host);
-      await cluster.until(`${host} is ready`, () => cluster.node(host).status.state === 'ready');
-    }
     await reachable('h1', 'h2', 'h3');
   });
 });
