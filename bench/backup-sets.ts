@@ -27,7 +27,7 @@ import { measureWeek } from './sets/week.js';
  */
 
 const PAUSE_S = 3;
-const RESTORE_RATIO = 1.5;
+const RESTORE_RATIO = 2;
 const ROWS = 500_000;
 
 const { values } = parseArgs({
