@@ -89,11 +89,14 @@ export async function recoverAfterConversion(cluster: Cluster, chapter: Chapter)
   };
   await shop.deployAndConvert();
 
-  await chapter('after "stack rm", a set from before the conversion is refused', async () => {
-    await shop.type('swarm stack rm shop');
-    shop.assertNamesBoth(await shop.assertRefused('swarm stack restore --target vault shop', 'OLDER_DATA'));
-    await shop.deployAndVerify();
-  });
+  await chapter(
+    'after "stack rm", a set from before the conversion is restored only after a confirmation',
+    async () => {
+      await shop.type('swarm stack rm shop');
+      shop.assertNamesBoth(await shop.assertRefused('swarm stack restore --target vault shop', 'RESTORE_UNCONFIRMED'));
+      await shop.deployAndVerify();
+    },
+  );
 
   await chapter('the state directory is lost: the restored manager holds the task until the next deploy', async () => {
     await deleteState();
