@@ -111,9 +111,13 @@ function findReturnToConvertedVolume(
 ): LeftData | undefined {
   const older = uses.find((use) => isSameLocation(use, mount) && use.bound_epoch > 0 && !use.is_bound);
   if (!older) return undefined;
+  // Restored managers may have a task from before the conversion, of whose end no node has a record.
+  const isOpenSince = (use: DataUse): boolean =>
+    use.in_use || Math.max(use.opened_epoch, use.ready_epoch) >= older.bound_epoch;
   const left = before.find(
     (use) =>
-      mounts.isOriginal(mount, use) && (use.change_epoch > older.bound_epoch || (isOpen(use) && mounts.holdsData(use))),
+      mounts.isOriginal(mount, use) &&
+      (use.change_epoch > older.bound_epoch || (isOpenSince(use) && mounts.holdsData(use))),
   );
   return left && { kind: 'older', spec: mounts.spec, mount, older, left };
 }
