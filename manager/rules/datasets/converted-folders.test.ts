@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { makeServiceSpec } from '../../../proto/objects.js';
 import { createStoreDraft } from '../../store/draft.js';
+import { DatasetTable } from '../../store/tables.js';
 import { app, Shop } from '../../testing/shop.js';
 import { ANY_DATA_CONSENT, rebindServices } from './changes.js';
 
@@ -37,7 +38,7 @@ test('converted folders: an open task on the folder raises a question only if it
   const converted = cluster.view.services.byName('db')!;
   /** As with restored managers, which are back on the folder, and have a task there of which no node has a record. */
   const listFindings = (ready_epoch: number): string[] => {
-    const view = createStoreDraft(cluster.view);
+    const view = { ...createStoreDraft(cluster.view), datasets: new DatasetTable() };
     view.services.put({ ...converted, spec, data_epoch });
     for (const dataset of cluster.view.datasets.values()) {
       const is_bound = dataset.location.volume === '';
