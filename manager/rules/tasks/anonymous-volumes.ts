@@ -9,6 +9,7 @@ import { isAnonymousStore, mayBeData, suitsImage } from '../../../model/volume/a
 import { allowsAnonymousVolume, keepsAnonymousVolume, wantsAnonymousData } from '../../../model/volume/anonymous.js';
 import type { AnonymousMount } from '../../../proto/gen/swarm/v1/AnonymousMount.js';
 import type { AnonymousOwner } from '../../../proto/gen/swarm/v1/AnonymousOwner.js';
+import { makeServiceSpec } from '../../../proto/objects.js';
 import type { ServiceSpec, SetVolume, Task, TaskSpec, Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 
@@ -119,6 +120,20 @@ export function findNewAnonymousVolumes(
     }
   }
   return found;
+}
+
+/** Returns as much of its service's specification as the task has, for the time after the service's removal. */
+export const toRemovedSpec = ({ service_name, service_labels, spec }: Task): ServiceSpec =>
+  makeServiceSpec({ name: service_name, labels: service_labels, task_template: spec });
+
+/**
+ * Like `findNewAnonymousVolumes`, for a slot of a removed service. Its task may have first written just before the
+ * removal, or while it stopped, and `swarm stack rollback` must find that data.
+ */
+export function findVolumesOfRemovedSlot(view: StoreView, slotTasks: readonly Task[]): Map<Task, AnonymousMount[]> {
+  const last = slotTasks.at(-1);
+  if (!last || last.run || last.job_iteration) return new Map();
+  return findNewAnonymousVolumes(view, toRemovedSpec(last), slotTasks);
 }
 
 /** A volume with data of an ended task, and the record of the one that the slot has kept at that path instead. */

@@ -161,3 +161,30 @@ test("anonymous volumes: the record names its service's stack, also after the se
   await c.settle(60_000);
   assert.equal(c.volume(A).anonymous?.stack, 'shop_eu');
 });
+
+test('anonymous volumes: writes that are only reported after the removal of a service reach the next of its name', async () => {
+  for (const isRecreatedFirst of [false, true]) {
+    const c = await start({ labels: { [STACK_LABEL]: 'shop' } });
+    const old = c.task('db');
+    c.stops = ({ id }) => id !== old.id;
+    await c.remove('db');
+    if (isRecreatedFirst) await c.deploy('db', APP);
+    await c.settle(1000);
+    await report(c, old, A, 'shutdown');
+    await c.settle(60_000);
+    assert.deepEqual([c.view.tasks.get(old.id), c.volume(A).anonymous?.stack], [undefined, 'shop']);
+    if (!isRecreatedFirst) await c.deploy('db', APP);
+    await c.settle(60_000);
+    assert.deepEqual(describeTasks(c), [`running h1 ${A}`]);
+  }
+});
+
+test('anonymous volumes: a removed service leaves no record for a cache', async () => {
+  const c = await start({ labels: { [CACHE_LABEL]: '/0' } });
+  const old = c.task('db');
+  c.stops = () => false;
+  await c.remove('db');
+  await report(c, old, A, 'shutdown');
+  await c.settle(60_000);
+  assert.deepEqual([[...c.view.tasks.values()], [...c.view.volumes.values()]], [[], []]);
+});

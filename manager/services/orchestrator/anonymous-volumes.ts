@@ -16,9 +16,11 @@ import { hasTerminated, listSlotTasks } from '../../rules/tasks/task.js';
 import {
   findDisplacedVolumes,
   findNewAnonymousVolumes,
+  findVolumesOfRemovedSlot,
   hasReportedVolumes,
   listLeftRecords,
   toAnonymousMount,
+  toRemovedSpec,
   type DisplacedVolume,
 } from '../../rules/tasks/anonymous-volumes.js';
 import { buildVolumeUpdate } from '../../rules/volumes/operation.js';
@@ -37,6 +39,18 @@ export function recordAnonymousVolumes(plan: ReconcilePlan, service: Service): b
       step(plan, service, task);
       if (plan.changes.length > 0) return true;
     }
+  return false;
+}
+
+/** Returns whether it changed anything. The task reaper waits for this. */
+export function recordVolumesOfRemovedService(plan: ReconcilePlan, serviceId: string): boolean {
+  const { view } = plan;
+  for (const task of [...view.tasks.byService(serviceId)].filter(hasReportedVolumes)) {
+    const volumes = findVolumesOfRemovedSlot(view, listSlotTasks(view, task)).get(task);
+    if (!volumes) continue;
+    keepVolumes(plan, { spec: toRemovedSpec(task) }, task, volumes);
+    return true;
+  }
   return false;
 }
 
@@ -73,7 +87,7 @@ const recordReportedVolumes: TaskStep = (plan, service, task) => {
 
 function keepVolumes(
   plan: ReconcilePlan,
-  { spec, docker_semantics }: Service,
+  { spec, docker_semantics }: Pick<Service, 'spec'> & Partial<Service>,
   task: Task,
   volumes: readonly AnonymousMount[],
 ): void {

@@ -128,7 +128,12 @@ export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
       else if (event.old.host_paths !== event.object.host_paths)
         for (const id of this.#strandedServices) this.enqueue(id);
     },
-    volume: ({ object }) => this.#enqueueVolumeUsers(object.name),
+    volume: ({ action, object }) => {
+      this.#enqueueVolumeUsers(object.name);
+      // The record may come from a removed service of the same name.
+      const owner = object.anonymous && this.options.store.view.services.byName(object.anonymous.service);
+      if (owner && action === 'create') this.enqueue(owner.id);
+    },
     cluster: (event) => {
       if (event.action !== 'update') return;
       const { old, object } = event;

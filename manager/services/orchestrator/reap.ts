@@ -9,7 +9,7 @@ import type { Service, Task } from '../../../proto/types.js';
 import { findStoppedPredecessor } from '../../rules/disruption/planned-gap.js';
 import { countsAsRestartAttempt } from '../../rules/tasks/restart.js';
 import { exitedOnItsOwn, hasTerminated, listSlotTasks } from '../../rules/tasks/task.js';
-import { listVolumeHolders } from '../../rules/tasks/anonymous-volumes.js';
+import { findVolumesOfRemovedSlot, listVolumeHolders } from '../../rules/tasks/anonymous-volumes.js';
 import type { StoreView } from '../../store/types.js';
 import { findUpdateEvidence } from './update-evidence.js';
 import { findMoveOrigin } from './move-back.js';
@@ -37,12 +37,13 @@ export const toSlotKey = ({ service_id, slot, node_id }: SlotRef): string => `${
  */
 export function findTasksToReap(view: StoreView, ref: SlotRef): Task[] {
   const all = listSlotTasks(view, ref);
+  const service = view.services.get(ref.service_id);
+  if (!service && findVolumesOfRemovedSlot(view, all).size > 0) return [];
   const disposable = all.filter((task) => isDisposable(task, view));
   const tasks = all.filter((task) => !task.prepared_ahead);
   const remaining = tasks.filter((task) => !disposable.includes(task));
   const surplus = remaining.length - getHistoryLimit(view);
   if (surplus <= 0) return disposable;
-  const service = view.services.get(ref.service_id);
   const needed = new Set(service ? listNeededTasks(service, tasks, remaining, view) : []);
   const isNeeded = (task: Task): boolean => provesJobCompletion(task, view) || needed.has(task);
   // The newest task shows whether the slot has finished its work, so it is kept whatever the limit is.

@@ -27,7 +27,7 @@ import { needsListenerReport } from '../../rules/tasks/waiting-sites.js';
 import { ReconcilePlan, type ReconcileContext, type StartBlocker } from '../../rules/tasks/plan.js';
 import { findStableVersion } from '../../rules/tasks/slot-version.js';
 import { isTaskOutdated } from '../../rules/tasks/task.js';
-import { recordAnonymousVolumes } from './anonymous-volumes.js';
+import { recordAnonymousVolumes, recordVolumesOfRemovedService } from './anonymous-volumes.js';
 import { findGateBlocker, recordUpgradeStart } from './app-upgrade.js';
 import { beginCanaries, promoteOrStopCanaryTasks, reconcileCanaries } from './canary.js';
 import {
@@ -65,6 +65,7 @@ export function reconcileServiceById(context: ReconcileContext, serviceId: strin
   endTasksOfLeftNodes(plan, view.tasks.byService(serviceId));
   if (plan.changes.length > 0) return plan;
   if (!service) {
+    if (recordVolumesOfRemovedService(plan, serviceId)) return plan;
     if (!view.tasks.get(serviceId)?.run) markForRemoval(plan, view.tasks.byService(serviceId)); // a one-off task of `swarm run` has no service, and stays
     return plan;
   }
