@@ -57,6 +57,12 @@ export class LiveLogs {
     return (text) => log.append(text);
   }
 
+  /** Does nothing unless the attempt has begun a log. */
+  append(stack: string, attemptId: string, text: string): void {
+    const log = this.#logs.get(stack);
+    if (log?.attemptId === attemptId) log.append(text);
+  }
+
   /** The lines are not redacted. */
   read({ stack, attempt_id, from, tail }: ReadFollowLogRequest): ReadFollowLogResponse {
     const log = this.#logs.get(stack);

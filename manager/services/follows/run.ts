@@ -165,7 +165,9 @@ export class FollowRun {
       ...(hasBuilt ? node.notes : []),
       ...(endError ? [`the build cache was not trimmed: ${endError.message}`] : []),
     ];
-    const log = [outcome.log, ...notes.map((note) => `Warning: ${note}\n`)].join('');
+    const noteLines = notes.map((note) => `Warning: ${note}\n`).join('');
+    this.#options.runner.liveLogs?.append(stack, this.#attemptId, noteLines);
+    const log = outcome.log + noteLines;
     const isNodeLost = endError?.code === 'NODE_AWAY' || endError?.code === 'NODE_CALL_BROKEN';
     if (!outcome.error || !isNodeLost) return { ...outcome, log };
     return { error: swarmError('FOLLOW_INTERRUPTED', { why: 'the node that built it does not answer' }), log };
