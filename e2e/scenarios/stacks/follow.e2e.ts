@@ -154,7 +154,10 @@ test('a stack follows a branch through pushes, failures and lost leaders, and no
     const { state, message } = await awaitCommit(lab, 'h1', commit);
     assert.equal(state, 'failed');
     // An older engine would have to fetch its support for heredocs from Docker Hub.
-    if (parseInt(await lab.must('h1', ['docker', 'version', '--format', '{{.Server.Version}}']), 10) < 23) return;
+    if (parseInt(await lab.must('h1', ['docker', 'version', '--format', '{{.Server.Version}}']), 10) < 23) {
+      const reverted = await git.push('Remove the settings', { 'app/Dockerfile': SHOP_FILES['app/Dockerfile'] });
+      return expectDeployed(reverted, 'version 9');
+    }
     assert.match(message, /needs BuildKit for the heredoc in line 5/);
     assert.match((await lab.exec('h1', ['swarm', 'check'])).stdout, /^buildkit .* buildx is missing/m);
     const buildx = await available(inner, fetchBuildx());
