@@ -48,7 +48,7 @@ export function recordVolumesOfRemovedService(plan: ReconcilePlan, serviceId: st
   for (const task of [...view.tasks.byService(serviceId)].filter(hasReportedVolumes)) {
     const volumes = findVolumesOfRemovedSlot(view, listSlotTasks(view, task)).get(task);
     if (!volumes) continue;
-    keepVolumes(plan, { spec: toRemovedSpec(task) }, task, volumes);
+    keepVolumes(plan, { spec: toRemovedSpec(task), docker_semantics: false }, task, volumes);
     return true;
   }
   return false;
@@ -87,7 +87,7 @@ const recordReportedVolumes: TaskStep = (plan, service, task) => {
 
 function keepVolumes(
   plan: ReconcilePlan,
-  { spec, docker_semantics }: Pick<Service, 'spec'> & Partial<Service>,
+  { spec, docker_semantics }: Pick<Service, 'spec' | 'docker_semantics'>,
   task: Task,
   volumes: readonly AnonymousMount[],
 ): void {

@@ -38,6 +38,7 @@ export const toSlotKey = ({ service_id, slot, node_id }: SlotRef): string => `${
 export function findTasksToReap(view: StoreView, ref: SlotRef): Task[] {
   const all = listSlotTasks(view, ref);
   const service = view.services.get(ref.service_id);
+  // The orchestrator must record these volumes first. It changes their tasks, so that the slot is examined again.
   if (!service && findVolumesOfRemovedSlot(view, all).size > 0) return [];
   const disposable = all.filter((task) => isDisposable(task, view));
   const tasks = all.filter((task) => !task.prepared_ahead);
